@@ -10,6 +10,7 @@ import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.apply.KeyExecutor;
 import io.fairlead.kv.apply.LeaseExecutor;
 import io.fairlead.kv.apply.StoreWriter;
+import io.fairlead.kv.apply.TreeExecutor;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
@@ -23,7 +24,9 @@ import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
+import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.wire.MalformedMessageException;
 import io.fairlead.raft.spi.Command;
 import java.util.List;
@@ -44,6 +47,7 @@ final class CommandDispatch {
     private final AlarmExecutor alarms;
     private final ComparisonExecutor comparisons;
     private final AuthExecutor auth;
+    private final TreeExecutor tree;
     private final LongConsumer freeze;
     private final Runnable commit;
 
@@ -63,6 +67,7 @@ final class CommandDispatch {
         alarms = new AlarmExecutor(store);
         comparisons = new ComparisonExecutor(store);
         auth = new AuthExecutor(store);
+        tree = new TreeExecutor(store);
     }
 
     /** Applies a command; a response of more than {@code maxAnswerBytes} is left out. */
@@ -92,7 +97,7 @@ final class CommandDispatch {
 
     private static Effect effect(KvCommand.Kind kind, MessageLite request) {
         return switch (kind) {
-            case PUT, LEASE_GRANT, TXN -> KvCommand.grows(kind, request) ? Effect.GROWS : Effect.CHANGES;
+            case PUT, LEASE_GRANT, TXN, TREE -> KvCommand.grows(kind, request) ? Effect.GROWS : Effect.CHANGES;
             case DELETE_RANGE, COMPACTION, LEASE_REVOKE, LEASE_EXPIRE -> Effect.CHANGES;
             case ALARM, LEASE_CHECKPOINT, MEMBER_PUBLISH, STORE_COMPARE, STORE_HASH, AUTH -> Effect.REMARKS;
         };
@@ -104,6 +109,7 @@ final class CommandDispatch {
             case PUT -> Need.of((PutRequest) request);
             case DELETE_RANGE -> Need.of((DeleteRangeRequest) request);
             case TXN -> Need.of((TxnRequest) request);
+            case TREE -> TreeWrites.need(((TreeRequest) request).getWritesList());
             case LEASE_GRANT -> Need.USER;
             case LEASE_REVOKE -> Need.ofLease(((LeaseRevokeRequest) request).getID());
             case ALARM -> ((AlarmRequest) request).getAction() == AlarmRequest.AlarmAction.GET ? Need.USER : Need.ROOT;
@@ -134,6 +140,7 @@ final class CommandDispatch {
                 yield comparisons.begin((CompareStoresRequest) request, command.index());
             }
             case STORE_HASH -> comparisons.answer((StoreHashRequest) request);
+            case TREE -> tree.execute((TreeRequest) request, command.awaited());
             case AUTH -> auth.execute((ChangeAuthRequest) request);
         };
     }

@@ -15,7 +15,9 @@ import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
+import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.txn.Txns;
 import io.fairlead.kv.wire.MalformedMessageException;
 import java.nio.ByteBuffer;
@@ -67,7 +69,9 @@ public final class KvCommand {
         /** A {@code StoreHashRequest}: what a member has. */
         STORE_HASH(12, StoreHashRequest.parser()),
         /** A {@code ChangeAuthRequest}: users, roles and permissions. */
-        AUTH(13, ChangeAuthRequest.parser());
+        AUTH(13, ChangeAuthRequest.parser()),
+        /** A {@code TreeRequest}: writes of a client of ZooKeeper. */
+        TREE(14, TreeRequest.parser());
 
         private final int number;
         private final Parser<? extends MessageLite> parser;
@@ -106,6 +110,7 @@ public final class KvCommand {
         return switch (kind) {
             case PUT, LEASE_GRANT -> true;
             case TXN -> Txns.puts((TxnRequest) request);
+            case TREE -> TreeWrites.grow(((TreeRequest) request).getWritesList());
             default -> false;
         };
     }

@@ -22,6 +22,7 @@ class ArchitectureTest {
     private static final String BACKUP = "io.fairlead.kv.backup..";
     private static final String BOLT = "io.fairlead.kv.bolt..";
     private static final String LEASE = "io.fairlead.kv.lease..";
+    private static final String TREE = "io.fairlead.kv.tree..";
     private static final String LIMIT = "io.fairlead.kv.limit..";
     private static final String MVCC = "io.fairlead.kv.mvcc..";
     private static final String PROTO = "io.fairlead.kv.proto..";
@@ -90,6 +91,13 @@ class ArchitectureTest {
             .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(AUTH)));
 
     @ArchTest
+    static final ArchRule the_rules_of_the_tree_are_known_without_the_store = classes()
+            .that()
+            .resideInAPackage(TREE)
+            .should()
+            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(TREE, AUTH)));
+
+    @ArchTest
     static final ArchRule limits_are_known_without_the_store = classes()
             .that()
             .resideInAPackage(LIMIT)
@@ -102,7 +110,7 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage(APPLY, TXN)
             .should()
-            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(APPLY, AUTH, LIMIT, TXN, TABLE, MVCC, ROCKS)));
+            .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(APPLY, AUTH, LIMIT, TREE, TXN, TABLE, MVCC, ROCKS)));
 
     @ArchTest
     static final ArchRule watchers_know_views_and_changes_alone = classes()
@@ -145,7 +153,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule rooms_have_no_cycles = slices().matching(
-                    "io.fairlead.kv.(apply|auth|backup|bolt|lease|limit|mvcc|rocks|space|table|txn|wal|watch|wire)..")
+                    "io.fairlead.kv.(apply|auth|backup|bolt|lease|limit|mvcc|rocks|space|table|tree|txn|wal|watch|wire)..")
             .should()
             .beFreeOfCycles();
 

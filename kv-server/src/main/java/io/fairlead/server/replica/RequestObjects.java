@@ -14,9 +14,12 @@ import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.tree.TreeWrites;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** What requests are about, in a few words for people: keys, leases, users, roles. Never a value, never a password. */
@@ -61,6 +64,12 @@ final class RequestObjects {
             txn.getCompareList().forEach(compare -> add("compare ", compare.getKey(), compare.getRangeEnd()));
             txn.getSuccessList().forEach(this::addOperation);
             txn.getFailureList().forEach(this::addOperation);
+        } else if (request instanceof TreeRequest tree) {
+            TreeWrites.ops(tree.getWritesList())
+                    .forEach(op -> add(
+                            op.getType().name().toLowerCase(Locale.ROOT) + " node ",
+                            op.getPathBytes(),
+                            ByteString.EMPTY));
         } else if (request instanceof LeaseGrantRequest grant) {
             add("lease " + Long.toHexString(grant.getID()));
         } else if (request instanceof LeaseRevokeRequest revocation) {

@@ -39,6 +39,7 @@ public final class LeaseExecutor {
     private final MvccWriter keys;
     private final LeaseTable leases;
     private final LimitTable limits;
+    private final TreeExecutor tree;
     private final Runnable commit;
 
     /** Changes go to {@code store}; {@code commit} commits what it has so far. */
@@ -46,6 +47,7 @@ public final class LeaseExecutor {
         keys = store.keys();
         leases = store.leases();
         limits = store.limits();
+        tree = new TreeExecutor(store);
         this.commit = commit;
     }
 
@@ -141,6 +143,7 @@ public final class LeaseExecutor {
     private void delete(long lease, LeaseTable.Keys attached) {
         keys.beginWrite();
         keys.deleteLive(attached.keys());
+        tree.deleted(attached.keys());
         keys.endWrite();
         if (!attached.isAll()) {
             leases.deletedUpTo(lease, attached.keys().get(attached.keys().size() - 1));

@@ -1,0 +1,201 @@
+package io.fairlead.kv.tree;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.TreeOpResult;
+import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.proto.ZnodeAcl;
+import io.fairlead.kv.proto.ZnodeChildren;
+import io.fairlead.kv.tree.TreeException.Reason;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One revision of the tree in the making. Operations see those before them, and nothing reaches the store until all have passed.
+ * They are checked in ZooKeeper's order, so that one with two faults gets the same error.
+ */
+public final class TreeEdit {
+    private final Stored stored;
+    private final long zxid;
+    private final TreeRequest request;
+    private final Map<String, Optional<MessageLite>> changes = new LinkedHashMap<>();
+
+    /** The keys as they were before. */
+    public interface Stored {
+        /** A value; null if the key has none. */
+        byte @Nullable [] get(String key);
+    }
+
+    /** Begins revision {@code zxid}, for whoever has sent {@code request}. */
+    public TreeEdit(Stored stored, long zxid, TreeRequest request) {
+        this.stored = stored;
+        this.zxid = zxid;
+        this.request = request;
+    }
+
+    /** The keys that are different now, in the order in which they became so; empty for one that is gone. */
+    public Map<String, Optional<MessageLite>> changes() {
+        return changes;
+    }
+
+    /**
+     * Does an operation.
+     *
+     * @throws TreeException if it is refused; nothing of this edit may be used then
+     */
+    public TreeOpResult apply(TreeOp op) {
+        Reason.BAD_ARGUMENTS.unless(TreePaths.isValid(op.getSequential() ? op.getPath() + "0" : op.getPath()));
+        return switch (op.getType()) {
+            case CREATE -> create(op);
+            case DELETE -> delete(op);
+            case SET_DATA -> setData(op);
+            case SET_ACL -> setAcl(op);
+            case CHECK -> {
+                requireVersion(op, allowed(op.getPath(), Acls.READ));
+                yield TreeOpResult.getDefaultInstance();
+            }
+            case UNRECOGNIZED -> throw new TreeException(Reason.UNIMPLEMENTED);
+        };
+    }
+
+    private TreeOpResult create(TreeOp op) {
+        Reason.BAD_ARGUMENTS.unless(op.getNode().getOwner() == 0 || op.getNode().getOwner() == request.getSession());
+        List<ZnodeAcl> acl = Acls.resolved(op.getNode().getAclList(), request.getIdentitiesList());
+        String above = TreePaths.parent(op.getPath());
+        Znode parent = allowed(above, Acls.CREATE);
+        ZnodeChildren siblings = children(above, parent);
+        String path = op.getSequential() ? op.getPath() + tenDigits(siblings.getCreated()) : op.getPath();
+        Reason.NODE_EXISTS.unless(node(path) == null);
+        Reason.NO_CHILDREN_FOR_EPHEMERALS.unless(parent.getOwner() == 0);
+        Znode node = op.getNode().toBuilder()
+                .clearAcl()
+                .addAllAcl(acl)
+                .setCzxid(zxid)
+                .setMzxid(zxid)
+                .setCtime(request.getTimeMillis())
+                .setMtime(request.getTimeMillis())
+                .build();
+        count(above, siblings.toBuilder().setCreated(siblings.getCreated() + 1).setPresent(siblings.getPresent() + 1));
+        return write(path, node, TreePaths.firstChildren(path, node));
+    }
+
+    private static String tenDigits(int number) {
+        return number < 0
+                ? String.format(Locale.ROOT, "%010d", number)
+                : Long.toString(10_000_000_000L + number).substring(1);
+    }
+
+    private TreeOpResult delete(TreeOp op) {
+        String path = op.getPath();
+        Reason.BAD_ARGUMENTS.unless(!TreePaths.BUILT_IN.containsKey(path));
+        allowed(TreePaths.parent(path), Acls.DELETE);
+        Znode node = existing(path);
+        requireVersion(op, node);
+        Reason.NOT_EMPTY.unless(children(path, node).getPresent() == 0);
+        changes.put(TreePaths.NODES + path, Optional.empty());
+        changes.put(TreePaths.CHILDREN + path, Optional.empty());
+        uncount(path);
+        return TreeOpResult.getDefaultInstance();
+    }
+
+    /** A node is gone: its parent has one child less. */
+    public void uncount(String path) {
+        String above = TreePaths.parent(path);
+        ZnodeChildren siblings = children(above, TreePaths.UNWRITTEN);
+        if (siblings.getPresent() > 0) {
+            count(above, siblings.toBuilder().setPresent(siblings.getPresent() - 1));
+        }
+    }
+
+    private TreeOpResult setData(TreeOp op) {
+        Znode old = allowed(op.getPath(), Acls.WRITE);
+        requireVersion(op, old);
+        Znode.Builder node = old.toBuilder()
+                .clearData()
+                .setVersion(old.getVersion() + 1)
+                .setMzxid(zxid)
+                .setMtime(request.getTimeMillis());
+        if (op.getNode().hasData()) {
+            node.setData(op.getNode().getData());
+        }
+        return write(op.getPath(), node.build(), children(op.getPath(), old));
+    }
+
+    private TreeOpResult setAcl(TreeOp op) {
+        List<ZnodeAcl> acl = Acls.resolved(op.getNode().getAclList(), request.getIdentitiesList());
+        Znode old = allowed(op.getPath(), Acls.ADMIN);
+        Reason.BAD_VERSION.unless(op.getVersion() == -1 || op.getVersion() == old.getAversion());
+        return write(
+                op.getPath(),
+                old.toBuilder()
+                        .clearAcl()
+                        .addAllAcl(acl)
+                        .setAversion(old.getAversion() + 1)
+                        .build(),
+                children(op.getPath(), old));
+    }
+
+    private static void requireVersion(TreeOp op, Znode node) {
+        Reason.BAD_VERSION.unless(op.getVersion() == -1 || op.getVersion() == node.getVersion());
+        Reason.BAD_VERSION.unless(op.getMzxid() == 0 || op.getMzxid() == node.getMzxid());
+    }
+
+    private TreeOpResult write(String path, Znode node, ZnodeChildren children) {
+        changes.put(TreePaths.NODES + path, Optional.of(node));
+        return TreeOpResult.newBuilder()
+                .setPath(path)
+                .setNode(node.toBuilder().clearData().clearAcl())
+                .setDataLength(node.getData().size())
+                .setChildren(children)
+                .build();
+    }
+
+    private void count(String path, ZnodeChildren.Builder children) {
+        changes.put(
+                TreePaths.CHILDREN + path, Optional.of(children.setPzxid(zxid).build()));
+    }
+
+    private Znode allowed(String path, int permission) {
+        Znode node = existing(path);
+        Reason.NO_AUTH.unless(Acls.allows(node, permission, request.getIdentitiesList()));
+        return node;
+    }
+
+    private Znode existing(String path) {
+        Znode node = node(path);
+        if (node == null) {
+            throw new TreeException(Reason.NO_NODE);
+        }
+        return node;
+    }
+
+    private @Nullable Znode node(String path) {
+        Znode node = (Znode) read(TreePaths.NODES + path, Znode.parser());
+        return node == null && TreePaths.BUILT_IN.containsKey(path) ? TreePaths.UNWRITTEN : node;
+    }
+
+    private ZnodeChildren children(String path, Znode node) {
+        return read(TreePaths.CHILDREN + path, ZnodeChildren.parser()) instanceof ZnodeChildren counted
+                ? counted
+                : TreePaths.firstChildren(path, node);
+    }
+
+    private @Nullable MessageLite read(String key, Parser<? extends MessageLite> parser) {
+        if (changes.containsKey(key)) {
+            return changes.get(key).orElse(null);
+        }
+        byte[] value = stored.get(key);
+        try {
+            return value == null ? null : parser.parseFrom(value);
+        } catch (InvalidProtocolBufferException e) {
+            return null; // Somebody has put something else there.
+        }
+    }
+}
