@@ -1,5 +1,6 @@
 package io.fairlead.server.front;
 
+import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.UnreadAnswers;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +36,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
     private final GrpcLoop loop;
     private final RequestRoom.Share requests = new RequestRoom.Share();
     private final UnreadAnswers.OfConnection unread;
+    private final FloodGate.Lane lane = new FloodGate.Lane();
     private boolean waitsForFlush;
 
     private GrpcConnection(
@@ -158,6 +160,10 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
 
     Http2HeadersEncoder headersEncoder() {
         return headersEncoder;
+    }
+
+    FloodGate.Lane lane() {
+        return lane;
     }
 
     GrpcLoop loop() {

@@ -1,6 +1,7 @@
 package io.fairlead.server.front;
 
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Rpc;
 import io.fairlead.server.rpc.RpcError;
@@ -309,6 +310,11 @@ final class GrpcStream implements Caller, RequestRoom.Guest {
     public String address() {
         String address = String.valueOf(connection.context().channel().remoteAddress());
         return address.substring(address.indexOf('/') + 1); // Java writes a host before the slash, if it knows one.
+    }
+
+    @Override
+    public FloodGate.Lane lane() {
+        return connection.lane();
     }
 
     @Override

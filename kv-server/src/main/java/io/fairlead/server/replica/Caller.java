@@ -57,6 +57,11 @@ public interface Caller {
         return "";
     }
 
+    /** {@return the writes of its connection; null if that has one call at a time, and so cannot flood} */
+    default FloodGate.@Nullable Lane lane() {
+        return null;
+    }
+
     /** {@return where the call came from, for logs; empty if it came from nowhere} */
     String address();
 

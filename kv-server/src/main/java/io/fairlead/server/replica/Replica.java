@@ -12,9 +12,11 @@ import io.fairlead.kv.lease.TimeToLive;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.space.Quota;
+import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.kv.watch.WatcherStatus;
@@ -79,6 +81,7 @@ public final class Replica implements AutoCloseable {
     private final Readers readers = new Readers(READER_THREADS);
     private final AtomicLong requestIds = new AtomicLong();
     private final Refusals refusals = new Refusals();
+    private final FloodGate floods = new FloodGate(System::nanoTime);
     private volatile boolean isWhole;
     private volatile boolean isFenced;
 
@@ -139,6 +142,9 @@ public final class Replica implements AutoCloseable {
         if (change instanceof DeleteRangeRequest delete) {
             return Need.of(delete);
         }
+        if (change instanceof TreeRequest tree) {
+            return TreeWrites.need(tree.getWritesList());
+        }
         return change instanceof TxnRequest txn ? Need.of(txn) : Need.USER;
     }
 
@@ -186,7 +192,19 @@ public final class Replica implements AutoCloseable {
             return CompletableFuture.failedFuture(e);
         }
         Written written = new Written(caller, request);
-        group.propose(group.newProposal(KvCommand.encode(kind, origin, request)), written);
+        var command = KvCommand.encode(kind, origin, request);
+        Runnable propose = () -> group.propose(group.newProposal(command), written);
+        FloodGate.Lane lane = caller.lane();
+        if (lane == null) {
+            propose.run();
+            return written;
+        }
+        FloodGate.Ticket ticket = new FloodGate.Ticket(lane, propose);
+        written.ticket = ticket;
+        if (!floods.enter(ticket)) {
+            written.completeExceptionally(refusals.counted(new ReplicaException(
+                    ReplicaException.Reason.OVERLOADED, true, FloodGate.MAX_WAITING + " writes wait already")));
+        }
         return written;
     }
 
@@ -195,6 +213,8 @@ public final class Replica implements AutoCloseable {
         private final Caller caller;
         private final MessageLite request;
         private final long beganNanos = System.nanoTime();
+
+        private FloodGate.@Nullable Ticket ticket;
 
         Written(Caller caller, MessageLite request) {
             this.caller = caller;
@@ -208,6 +228,9 @@ public final class Replica implements AutoCloseable {
 
         @Override
         public void onApplied(long index, KvResult result) {
+            if (ticket != null) {
+                floods.applied(ticket, index);
+            }
             noteIfSlow(caller, request, beganNanos);
             complete(result);
         }
@@ -216,6 +239,9 @@ public final class Replica implements AutoCloseable {
         public void onFailed(RaftException failure) {
             noteIfSlow(caller, request, beganNanos);
             boolean wasDropped = failure.effect() == RaftException.Effect.NONE && caller.hasGivenUp();
+            if (ticket != null) {
+                floods.failed(ticket, !wasDropped);
+            }
             completeExceptionally(wasDropped ? givenUp() : refusals.counted(ReplicaException.of(failure)));
         }
     }
@@ -272,6 +298,7 @@ public final class Replica implements AutoCloseable {
         if (freshness == Freshness.LOCAL) {
             read(caller, length, read, done);
         } else {
+            floods.reads(caller.lane());
             group.readBarrier(Consistency.LINEARIZABLE).whenComplete((index, failure) -> {
                 if (failure != null) {
                     noteIfSlow(caller, request, done.beganNanos);
@@ -448,6 +475,11 @@ public final class Replica implements AutoCloseable {
     /** What was asked here and not done. */
     public Refusals refusals() {
         return refusals;
+    }
+
+    /** Whether a caller has what is needed, as far as this member knows. It is no request: nothing is counted or written down. */
+    public boolean allows(Caller caller, Need need) {
+        return guard.allows(caller, need);
     }
 
     /** The user that a caller is; empty if nobody is asked, or it is not believed. */
