@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,7 +127,11 @@ public final class ActiveChecks implements AutoCloseable {
         turn.isUnderWay = true;
         underWay++;
         turn.nextMillis = clock.millis() + check.intervalSeconds() * 1000L;
-        var unused = probe().ask(instance, check).handle((done, failure) -> {
+        CompletionStage<Void> asked = probe().ask(instance, check);
+        for (HealthCheck further : check.further()) {
+            asked = asked.thenAcceptBoth(probe().ask(instance, further), (one, other) -> {});
+        }
+        var unused = asked.handle((done, failure) -> {
             worker.execute(() -> answered(instance, check, turn, failure));
             return true;
         });

@@ -137,15 +137,14 @@ final class Agent {
         return checks;
     }
 
-    /** Gives an instance its checks: one that it answers itself, and one that members run. */
+    /** Gives an instance its checks: one that it answers itself, and those that members run. */
     private static InstanceBuilder checked(InstanceBuilder builder, Map<String, String> extras, List<Check> checks) {
         Check own = null;
         Check run = null;
         for (Check check : checks) {
             boolean isOwn = check.kind().equals(Check.TTL);
-            if ((isOwn ? own : run) != null) {
-                throw new WebException(
-                        400, "Invalid check: a service has one TTL check and one that members run, not more");
+            if (isOwn && own != null) {
+                throw new WebException(400, "Invalid check: a service has one TTL check, not more");
             }
             own = isOwn ? check : own;
             run = isOwn ? run : check;
@@ -155,7 +154,10 @@ final class Agent {
         } else {
             extras.put(Marks.CHECKS, Marks.write(checks));
         }
-        HealthCheck toRun = run == null ? null : run.toRun();
+        HealthCheck toRun = checks.stream()
+                .flatMap(check -> Stream.ofNullable(check.toRun()))
+                .reduce(HealthCheck::and)
+                .orElse(null);
         return builder.extras(extras)
                 .silence(own == null ? null : new Silence(own.ttlSeconds(), !own.isPassingAtFirst()))
                 .ttlSeconds(own == null || own.leaveSeconds() == 0 ? 0 : own.ttlSeconds() + own.leaveSeconds())

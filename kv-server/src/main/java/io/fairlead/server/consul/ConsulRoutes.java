@@ -34,7 +34,9 @@ public final class ConsulRoutes {
         Waiting waiting = new Waiting(replica, worker);
         new Agent(registry, new Services(registry)).addTo(routes);
         new Lookups(registry, waiting).addTo(routes);
-        new KeyRoutes(new Keys(replica, names), names, waiting).addTo(routes);
+        Keys keys = new Keys(replica, names);
+        new KeyImport(keys).addTo(routes);
+        new KeyRoutes(keys, names, waiting).addTo(routes);
         new Sessions(replica, names, waiting).addTo(routes);
         new Cluster(replica).addTo(routes);
     }

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The expressions of {@code ?filter=}: {@code Service.Meta.version == "2" and "green" in Service.Tags}. All of Consul's, save
- * {@code matches}.
+ * The expressions of {@code ?filter=}: {@code Service.Meta.version == "2" and "green" in Service.Tags}. Patterns are
+ * those of Go, and take linear time.
  */
 final class Filter {
     private static final Pattern WORD = Pattern.compile(
-            "\\s*(?:(\\()|(\\))|(==|!=)|\"((?:[^\"\\\\]|\\\\.)*)\"|`([^`]*)`|([^\\s()=!\"`]+(?:\\[\"[^\"]*\"])?))");
+            "\\s*(?:(\\()|(\\))|(==|!=)|\"((?:[^\"\\\\]|\\\\.)*+)\"|`([^`]*)`|([^\\s()=!\"`]+(?:\\[\"[^\"]*\"])?))");
 
+    private static final Pattern REPETITION = Pattern.compile("(\\d{1,4}),?}");
     private static final int MOST_WORDS = 500;
 
     private final Predicate<JsonNode> condition;
@@ -145,15 +147,38 @@ final class Filter {
             } else if (takes("contains")) {
                 found = contains(first.text(), take("a value").text());
             } else if (takes("matches")) {
-                throw wrong("'matches' is not known here");
+                found = matches(first.text(), take("a pattern").text());
             } else {
-                throw wrong("behind '" + first.text() + "', one of ==, !=, in, contains and is is expected");
+                throw wrong("behind '" + first.text() + "', one of ==, !=, in, contains, matches and is is expected");
             }
             return isNot ? found.negate() : found;
         }
 
         private static Predicate<JsonNode> equal(String field, String value) {
-            return json -> find(json, field).asText().equals(value);
+            return json -> each(find(json, field)).anyMatch(one -> one.asText().equals(value));
+        }
+
+        private static Stream<JsonNode> each(JsonNode found) {
+            return found.isArray() ? found.valueStream() : Stream.of(found);
+        }
+
+        private static Predicate<JsonNode> matches(String field, String text) {
+            // Counted repetitions are written out, and multiply when they are nested.
+            long size = REPETITION
+                    .matcher(text)
+                    .results()
+                    .mapToLong(count -> Math.max(1, Long.parseLong(count.group(1))))
+                    .reduce(text.length(), (one, other) -> Math.min(Integer.MAX_VALUE, one * other));
+            if (text.length() > 500 || size > 100_000) {
+                throw wrong("the pattern is too long, or repeats too much");
+            }
+            try {
+                var pattern = com.google.re2j.Pattern.compile(text);
+                return json -> each(find(json, field))
+                        .anyMatch(one -> pattern.matcher(one.asText()).find());
+            } catch (com.google.re2j.PatternSyntaxException e) {
+                throw wrong(String.valueOf(e.getMessage()));
+            }
         }
 
         private static boolean isEmpty(JsonNode node) {
@@ -182,7 +207,12 @@ final class Filter {
         private static JsonNode find(JsonNode json, String field) {
             JsonNode found = json;
             for (String part : field.replace("[\"", ".").replace("\"]", "").split("\\.", -1)) {
-                found = found.path(part);
+                found = found.isArray()
+                        ? Views.array()
+                                .addAll(found.valueStream()
+                                        .flatMap(one -> each(one.path(part)))
+                                        .toList())
+                        : found.path(part);
             }
             return found;
         }

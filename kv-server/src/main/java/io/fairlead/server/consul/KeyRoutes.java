@@ -16,10 +16,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Keys over HTTP, and transactions about them. */
@@ -68,19 +67,39 @@ final class KeyRoutes {
             throw new WebException(400, "Missing key name");
         }
         Wait wait = Wait.of(query);
-        KeyStep step = step(isPrefix ? "get-tree" : "get", key);
-        return waiting.revision(request.caller(), wait).thenCompose(present -> {
-            CompletionStage<Waiting.End> ready = wait.index() == 0 || wait.index() > present
-                    ? CompletableFuture.completedFuture(Waiting.End.CHANGED)
-                    : waiting.until(request.caller(), wait, names.watched(key, isPrefix), wait.index() + 1);
-            return ready.thenCompose(end -> keys.read(request.caller(), step, wait.freshness(), table -> {
-                long revision = table.revision();
-                SortedMap<String, KeyState> found = isPrefix ? table.below(key) : table.one(key);
-                List<KeyState> there =
-                        found.values().stream().filter(KeyState::isThere).toList();
-                return ConsulAnswers.at(end == Waiting.End.NOTHING ? wait.index() : revision, shown(query, key, there));
-            }));
-        });
+        Supplier<CompletionStage<Found>> read = () -> keys.read(
+                request.caller(),
+                List.of(step(isPrefix ? "get-tree" : "get", key)),
+                wait.freshness(),
+                table -> find(table, query, key, isPrefix));
+        if (wait.index() == 0) {
+            return read.get().thenApply(found -> ConsulAnswers.at(found.index, found.answer));
+        }
+        return waiting.revision(request.caller(), wait)
+                .thenCompose(present -> read.get())
+                .thenCompose(first -> {
+                    if (wait.index() > first.revision) {
+                        return ConsulAnswers.at(first.index, first.answer).now();
+                    }
+                    // Where nothing has changed since, history need not be looked through, and may be gone.
+                    long known = first.index > wait.index() ? wait.index() : first.revision;
+                    return waiting.until(request.caller(), wait, names.watched(key, isPrefix), known + 1)
+                            .thenCompose(end -> read.get()
+                                    .thenApply(found -> ConsulAnswers.at(
+                                            end == Waiting.End.NOTHING ? wait.index() : found.index, found.answer)));
+                });
+    }
+
+    /** An answer as of a revision, which has not changed behind {@code index}. */
+    private record Found(WebAnswer answer, long revision, long index) {}
+
+    /** Deletions and locks that expire leave no revision behind: where there may be such, the index is the store's. */
+    private static Found find(KeyTable table, Fields query, String key, boolean isPrefix) {
+        long revision = table.revision();
+        List<KeyState> there = (isPrefix ? table.below(key) : table.one(key))
+                .values().stream().filter(KeyState::isThere).toList();
+        boolean isPlain = !isPrefix && !there.isEmpty() && there.get(0).locks == 0;
+        return new Found(shown(query, key, there), revision, isPlain ? there.get(0).modified : revision);
     }
 
     private static KeyStep step(String verb, String key) {
@@ -246,11 +265,17 @@ final class KeyRoutes {
         if (!KeyStep.VERBS.contains(verb)) {
             throw new WebException(400, "Unknown KV operation: '" + verb + "'");
         }
+        return step(verb, given);
+    }
+
+    static KeyStep step(String verb, Given given) {
         byte[] value;
         try {
             value = Base64.getDecoder().decode(given.get("Value").text());
         } catch (IllegalArgumentException e) {
-            throw new WebException(400, "Failed to parse body: a value is no base64");
+            throw new WebException(
+                    400,
+                    "Failed to parse body: the value of \"" + given.get("Key").text() + "\" is no base64");
         }
         if (value.length > MAX_VALUE_BYTES) {
             throw new WebException(413, "Value for key \"" + given.get("Key").text() + "\" is too large");

@@ -1,5 +1,8 @@
 package io.fairlead.server.consul;
 
+import static io.fairlead.server.replica.StoreOps.delete;
+import static io.fairlead.server.replica.StoreOps.put;
+import static io.fairlead.server.replica.StoreOps.unchanged;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -7,9 +10,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.DeleteRangeRequest;
-import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResponseHeader;
@@ -48,8 +49,8 @@ final class Keys {
     }
 
     /** Reads keys, for one who may. */
-    <T> CompletionStage<T> read(Caller caller, KeyStep step, Freshness freshness, Function<KeyTable, T> read) {
-        return replica.read(caller, needOf(List.of(step)), freshness, Length.LONG, store -> read.apply(table(store)));
+    <T> CompletionStage<T> read(Caller caller, List<KeyStep> steps, Freshness freshness, Function<KeyTable, T> read) {
+        return replica.read(caller, needOf(steps), freshness, Length.LONG, store -> read.apply(table(store)));
     }
 
     private KeyTable table(KvStore store) {
@@ -191,29 +192,5 @@ final class Keys {
         if (session.restLease() != 0) {
             request.addSuccess(put(KeyNames.RESTING + state.key, holder, session.restLease()));
         }
-    }
-
-    static Compare unchanged(String name, long modified) {
-        return Compare.newBuilder()
-                .setKey(KeyNames.bytes(name))
-                .setTarget(Compare.CompareTarget.MOD)
-                .setResult(Compare.CompareResult.EQUAL)
-                .setModRevision(modified)
-                .build();
-    }
-
-    static RequestOp put(String name, ByteString value, long lease) {
-        return RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder()
-                        .setKey(KeyNames.bytes(name))
-                        .setValue(value)
-                        .setLease(lease))
-                .build();
-    }
-
-    static RequestOp delete(String name) {
-        return RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(KeyNames.bytes(name)))
-                .build();
     }
 }

@@ -1,28 +1,31 @@
 package io.fairlead.server.consul;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.registry.Directory;
-import io.fairlead.server.registry.Instance;
 import io.fairlead.server.registry.InstanceJson;
 import io.fairlead.server.registry.InstanceKey;
 import io.fairlead.server.registry.Registered;
 import io.fairlead.server.registry.Registry;
 import io.fairlead.server.registry.Service;
 import io.fairlead.server.registry.ServiceKey;
+import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.web.WebAnswer;
 import io.fairlead.server.web.WebException;
 import io.fairlead.server.web.WebHandler;
 import io.fairlead.server.web.WebRequest;
 import io.fairlead.server.web.WebRoutes;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -82,7 +85,10 @@ final class Lookups {
                         all((request, directory) -> checks(request, shown(directory), request.parameter("state"))))
                 .add("GET", root + "/agent/services", all(this::services))
                 .add("GET", root + "/agent/checks", all(this::allChecks))
-                .add("GET", root + "/agent/service/{id*}", all(this::service))
+                .add(
+                        "GET",
+                        root + "/agent/service/{id*}",
+                        ConsulAnswers.speaking(request -> serviceUnlike(request, Wait.of(request.query()))))
                 .add(
                         "GET",
                         root + "/agent/health/service/name/{name*}",
@@ -179,12 +185,18 @@ final class Lookups {
 
     private WebAnswer names(WebRequest request, Directory directory) {
         Map<String, TreeMap<String, Boolean>> names = new TreeMap<>();
-        names.put("consul", new TreeMap<>());
-        shown(directory).forEach(registered -> {
-            TreeMap<String, Boolean> tags =
-                    names.computeIfAbsent(registered.instance().service(), any -> new TreeMap<>());
-            Marks.tags(registered.instance()).forEach(tag -> tags.put(tag, true));
-        });
+        Filter filter = Filter.of(request.query());
+        boolean wantsAll = request.query().find("filter").isEmpty();
+        if (wantsAll) {
+            names.put("consul", new TreeMap<>());
+        }
+        shown(directory)
+                .filter(registered -> wantsAll || filter.lets(Views.catalogEntry(registered)))
+                .forEach(registered -> {
+                    TreeMap<String, Boolean> tags =
+                            names.computeIfAbsent(registered.instance().service(), any -> new TreeMap<>());
+                    Marks.tags(registered.instance()).forEach(tag -> tags.put(tag, true));
+                });
         ObjectNode json = InstanceJson.MAPPER.createObjectNode();
         names.forEach((name, tags) -> json.set(name, InstanceJson.MAPPER.valueToTree(tags.keySet())));
         return ConsulAnswers.json(json);
@@ -284,7 +296,7 @@ final class Lookups {
         Filter filter = Filter.of(request.query());
         ArrayNode json = Views.array();
         boolean ofNodes = !request.path().contains("/health/checks/");
-        List<String> seen = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
         instances.forEach(registered -> {
             for (JsonNode check : Views.checks(registered)) {
                 String name = check.path("CheckID").asText() + " "
@@ -334,7 +346,7 @@ final class Lookups {
         Filter filter = Filter.of(request.query());
         ObjectNode json = InstanceJson.MAPPER.createObjectNode();
         shown(directory).forEach(registered -> {
-            ObjectNode service = ownService(registered.instance(), registered);
+            ObjectNode service = ownService(registered);
             if (filter.lets(service)) {
                 json.set(registered.instance().id(), service);
             }
@@ -342,11 +354,42 @@ final class Lookups {
         return ConsulAnswers.json(json);
     }
 
-    private static ObjectNode ownService(Instance instance, Registered registered) {
+    private static ObjectNode ownService(Registered registered) {
         ObjectNode service = Views.service(registered);
         service.put("Datacenter", Views.DATACENTER);
-        service.put("ContentHash", Integer.toHexString(instance.hashCode()));
+        String content = service.deepCopy()
+                .without(List.of("CreateIndex", "ModifyIndex"))
+                .toString();
+        service.put(
+                "ContentHash",
+                Long.toHexString(UUID.nameUUIDFromBytes(content.getBytes(UTF_8)).getLeastSignificantBits()));
         return service;
+    }
+
+    /** With {@code ?hash=} it is answered when it has another one. */
+    private CompletionStage<WebAnswer> serviceUnlike(WebRequest request, Wait wait) {
+        long began = System.nanoTime();
+        return waiting.revision(request.caller(), wait)
+                .thenCompose(present -> registry.directory(request.caller(), ALL, Freshness.LINEARIZABLE)
+                        .thenCompose(directory -> {
+                            WebAnswer answer = ConsulAnswers.at(
+                                    directory.revision(), kept(request, directory, same -> service(request, same)));
+                            if (!request.query()
+                                    .find("hash")
+                                    .orElse("")
+                                    .equals(answer.headers().get("X-Consul-ContentHash"))) {
+                                return answer.now();
+                            }
+                            return waiting.until(request.caller(), wait, List.of(ALL), present + 1)
+                                    .thenCompose(end -> end == Waiting.End.NOTHING
+                                            ? answer.now()
+                                            : serviceUnlike(
+                                                    request,
+                                                    new Wait(
+                                                            0,
+                                                            wait.patience().minusNanos(System.nanoTime() - began),
+                                                            wait.freshness())));
+                        }));
     }
 
     private WebAnswer service(WebRequest request, Directory directory) {
@@ -355,7 +398,7 @@ final class Lookups {
                 .filter(registered -> registered.instance().id().equals(id))
                 .findFirst()
                 .map(registered -> {
-                    ObjectNode service = ownService(registered.instance(), registered);
+                    ObjectNode service = ownService(registered);
                     return ConsulAnswers.json(service)
                             .with(
                                     "X-Consul-ContentHash",

@@ -7,7 +7,6 @@ import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.registry.InstanceJson;
@@ -16,6 +15,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.web.WebAnswer;
 import io.fairlead.server.web.WebException;
 import io.fairlead.server.web.WebRequest;
@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +134,7 @@ final class Sessions {
                                     restLease,
                                     0);
                             TxnRequest put = TxnRequest.newBuilder()
-                                    .addSuccess(Keys.put(
+                                    .addSuccess(StoreOps.put(
                                             KeyNames.SESSIONS + session.id(),
                                             KeyNames.bytes(Marks.write(session)),
                                             lease))
@@ -161,16 +160,7 @@ final class Sessions {
     }
 
     private CompletionStage<Long> grant(Caller caller, long seconds) {
-        if (seconds == 0) {
-            return CompletableFuture.completedFuture(0L);
-        }
-        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        LeaseGrantRequest request =
-                LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
-        return replica.write(caller, KvCommand.Kind.LEASE_GRANT, request).thenApply(result -> {
-            RefusedException.unlessDone(result);
-            return id;
-        });
+        return seconds == 0 ? CompletableFuture.completedFuture(0L) : StoreOps.grant(replica, caller, seconds);
     }
 
     // ------------------------------------------------------------------------------------------------ they stay
@@ -253,7 +243,7 @@ final class Sessions {
                                 .getKvsList())
                 .thenCompose(held -> {
                     TxnRequest.Builder all =
-                            TxnRequest.newBuilder().addSuccess(Keys.delete(KeyNames.SESSIONS + session.id()));
+                            TxnRequest.newBuilder().addSuccess(StoreOps.delete(KeyNames.SESSIONS + session.id()));
                     for (KeyValue one : held) {
                         if (one.getValue().toStringUtf8().equals(session.id())) {
                             String key = one.getKey().toStringUtf8().substring(KeyNames.HELD.length());
@@ -266,12 +256,12 @@ final class Sessions {
     }
 
     private void release(TxnRequest.Builder all, String key, KeyValue held, Session session, long rest) {
-        all.addSuccess(Keys.delete(KeyNames.HELD + key));
+        all.addSuccess(StoreOps.delete(KeyNames.HELD + key));
         if (rest != 0) {
-            all.addSuccess(Keys.put(KeyNames.RESTING + key, held.getValue(), rest));
+            all.addSuccess(StoreOps.put(KeyNames.RESTING + key, held.getValue(), rest));
         }
         if (session.deletes()) {
-            all.addSuccess(Keys.delete(names.inStore(key))).addSuccess(Keys.delete(KeyNames.MARKS + key));
+            all.addSuccess(StoreOps.delete(names.inStore(key))).addSuccess(StoreOps.delete(KeyNames.MARKS + key));
         }
     }
 

@@ -71,15 +71,10 @@ final class Views {
         json.put("Address", instance.host());
         json.set("TaggedAddresses", addresses(instance));
         json.set("Meta", InstanceJson.MAPPER.valueToTree(instance.metadata()));
-        json.put("Port", port(instance));
+        json.put("Port", instance.anyPort());
         json.set("Weights", weights(instance));
         json.put("EnableTagOverride", instance.extras().containsKey(Marks.TAG_OVERRIDE));
         return indexed(json, registered);
-    }
-
-    /** Consul has one port for each service. */
-    private static int port(Instance instance) {
-        return instance.port() != 0 ? instance.port() : instance.securePort();
     }
 
     private static JsonNode tags(Instance instance) {
@@ -114,7 +109,7 @@ final class Views {
         json.put("ServiceID", instance.id());
         json.put("ServiceName", instance.service());
         json.put("ServiceAddress", instance.host());
-        json.put("ServicePort", port(instance));
+        json.put("ServicePort", instance.anyPort());
         json.set("ServiceTags", tags(instance));
         json.set("ServiceMeta", InstanceJson.MAPPER.valueToTree(instance.metadata()));
         json.set("ServiceWeights", weights(instance));

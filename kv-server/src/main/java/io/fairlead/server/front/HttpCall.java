@@ -4,8 +4,6 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.web.SignIn;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** Whoever makes one HTTP request of a door. <b>Threads:</b> any. */
@@ -47,9 +45,7 @@ final class HttpCall implements Caller {
         if (token == null || token.isBlank()) {
             return null;
         }
-        return token.contains(":")
-                ? "Basic " + Base64.getEncoder().encodeToString(token.getBytes(StandardCharsets.UTF_8))
-                : Caller.BEARER + token;
+        return token.contains(":") ? SignIn.basic(token) : Caller.BEARER + token;
     }
 
     /** It has shown a password instead of a token, and this is its token now. */

@@ -1,5 +1,6 @@
 package io.fairlead.server.registry;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,12 @@ public final class Directory {
     public @Nullable Registered find(InstanceKey key) {
         Service service = services.get(ServiceKey.of(key));
         return service == null ? null : service.find(key.id());
+    }
+
+    /** The instances of a service, by id. */
+    public Collection<Registered> instances(ServiceKey key) {
+        Service service = services.get(key);
+        return service == null ? List.of() : service.instances();
     }
 
     /** All instances, in no order. */

@@ -101,6 +101,11 @@ public record Instance(
         return weight > 0 && effectiveStatus() == Status.UP;
     }
 
+    /** Where it is reached, for those who know one port only. */
+    public int anyPort() {
+        return port != 0 ? port : securePort;
+    }
+
     /** A builder that has all of this. */
     public InstanceBuilder toBuilder() {
         return new InstanceBuilder(this);

@@ -7,7 +7,6 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
@@ -19,9 +18,9 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -129,15 +128,7 @@ final class Records {
     }
 
     private CompletionStage<Long> grant(Caller caller, long seconds) {
-        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
-                .setID(id)
-                .setTTL(Math.max(seconds, minTtlSeconds))
-                .build();
-        return replica.write(caller, KvCommand.Kind.LEASE_GRANT, request).thenApply(result -> {
-            RefusedException.unlessDone(result);
-            return id;
-        });
+        return StoreOps.grant(replica, caller, Math.max(seconds, minTtlSeconds));
     }
 
     private CompletionStage<KvResult> revoke(Caller caller, long lease) {

@@ -25,7 +25,8 @@ public record ServiceKey(String namespace, String group, String service) impleme
         return new ServiceKey(InstanceKey.NAMESPACE, InstanceKey.GROUP, service);
     }
 
-    static ServiceKey of(InstanceKey key) {
+    /** That of an instance. */
+    public static ServiceKey of(InstanceKey key) {
         return new ServiceKey(key.namespace(), key.group(), key.service());
     }
 

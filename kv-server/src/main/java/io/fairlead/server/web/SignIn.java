@@ -47,6 +47,11 @@ public final class SignIn {
         new SecureRandom().nextBytes(salt);
     }
 
+    /** The header that says {@code NAME:PASSWORD}. */
+    public static String basic(String nameAndPassword) {
+        return BASIC + Base64.getEncoder().encodeToString(nameAndPassword.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Whether a header has a name and a password, and no token. */
     public static boolean isPassword(String authorization) {
         return authorization.regionMatches(true, 0, BASIC, 0, BASIC.length());

@@ -936,6 +936,15 @@ components:
         failures:
           type: integer
           description: so many in a row make it unavailable
+        leaveAfterSeconds:
+          type: integer
+          description: how long the instance stays registered while it fails; 0 for ever
+        further:
+          type: array
+          maxItems: 7
+          description: checks of the same form that are asked with this one, and all have to succeed
+          items:
+            type: object
     Instance:
       type: object
       properties:

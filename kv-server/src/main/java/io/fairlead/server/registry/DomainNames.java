@@ -1,0 +1,54 @@
+package io.fairlead.server.registry;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Services by names that can stand for hosts: {@code SERVICE.NAMESPACE.fairlead}, and {@code SERVICE.GROUP.NAMESPACE.fairlead} outside
+ * the usual group. Case does not matter. Immutable.
+ */
+public final class DomainNames {
+    /** What all of them end with. */
+    public static final String ZONE = "fairlead";
+
+    private final Directory directory;
+    private final Map<String, Service> services = new HashMap<>();
+    private final Set<String> above = new HashSet<>(Set.of(ZONE));
+
+    /** Those of a directory. */
+    public DomainNames(Directory directory) {
+        this.directory = directory;
+        for (Service service : directory.services()) {
+            String name = of(service.key());
+            services.putIfAbsent(name, service);
+            for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+                above.add(name.substring(dot + 1));
+            }
+        }
+    }
+
+    /** The name of a service. */
+    public static String of(ServiceKey key) {
+        String group = key.group().equals(InstanceKey.GROUP) ? "" : key.group() + ".";
+        return (key.service() + "." + group + key.namespace() + "." + ZONE).toLowerCase(Locale.ROOT);
+    }
+
+    /** What they were made of. */
+    public Directory directory() {
+        return directory;
+    }
+
+    /** The service of a name; null if there is none. */
+    public @Nullable Service find(String name) {
+        return services.get(name.toLowerCase(Locale.ROOT));
+    }
+
+    /** Whether there are services below a name in small letters. */
+    public boolean isAboveOne(String name) {
+        return above.contains(name);
+    }
+}

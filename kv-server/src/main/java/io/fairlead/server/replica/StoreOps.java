@@ -1,0 +1,93 @@
+package io.fairlead.server.replica;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.proto.Compare;
+import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.RangeResponse;
+import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.ResponseHeader;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.TxnResponse;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The requests and answers of the store, in short, for doors that keep keys of their own. */
+public final class StoreOps {
+    private StoreOps() {}
+
+    /** A key was last changed at this revision; 0 if it is not there. */
+    public static Compare unchanged(String name, long modified) {
+        return Compare.newBuilder()
+                .setKey(ByteString.copyFromUtf8(name))
+                .setTarget(Compare.CompareTarget.MOD)
+                .setResult(Compare.CompareResult.EQUAL)
+                .setModRevision(modified)
+                .build();
+    }
+
+    /** Sets a key; {@code lease} is 0 for none. */
+    public static RequestOp put(String name, ByteString value, long lease) {
+        return RequestOp.newBuilder()
+                .setRequestPut(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(name))
+                        .setValue(value)
+                        .setLease(lease))
+                .build();
+    }
+
+    /** Deletes a key. */
+    public static RequestOp delete(String name) {
+        return RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(name)))
+                .build();
+    }
+
+    /** Asks for one key. */
+    public static RangeRequest.Builder key(String name) {
+        return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(name));
+    }
+
+    /** Asks for all keys that begin with something that is not empty. */
+    public static RangeRequest.Builder below(String prefix) {
+        return key(prefix)
+                .setRangeEnd(ByteString.copyFrom(requireNonNull(range(prefix).to())));
+    }
+
+    /** All keys that begin so. */
+    public static KeyRange range(String prefix) {
+        return KeyRange.ofPrefix(prefix.getBytes(UTF_8));
+    }
+
+    /** What the store has; throws a {@link RefusedException} if it does not say. */
+    public static RangeResponse read(KvStore store, RangeRequest.Builder request) {
+        return RefusedException.unlessDone(store.range(request.build()))
+                .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
+    }
+
+    /** Makes a transaction; fails with a {@link RefusedException} if it is not even tried. */
+    public static CompletionStage<TxnResponse> transact(Replica replica, Caller caller, TxnRequest.Builder txn) {
+        return replica.write(caller, KvCommand.Kind.TXN, txn.build())
+                .thenApply(result -> RefusedException.unlessDone(result)
+                        .toMessage(ResponseHeader.getDefaultInstance(), TxnResponse.parser()));
+    }
+
+    /** Grants a lease, and answers its id. */
+    public static CompletionStage<Long> grant(Replica replica, Caller caller, long seconds) {
+        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        LeaseGrantRequest request =
+                LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build();
+        return replica.write(caller, KvCommand.Kind.LEASE_GRANT, request).thenApply(result -> {
+            RefusedException.unlessDone(result);
+            return id;
+        });
+    }
+}
