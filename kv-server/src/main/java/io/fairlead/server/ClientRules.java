@@ -2,8 +2,10 @@ package io.fairlead.server;
 
 import io.fairlead.server.ServerConfig.HostPortUrl;
 import io.fairlead.server.consul.ConsulRules;
+import io.fairlead.server.dns.DnsRules;
 import io.fairlead.server.eureka.EurekaRules;
 import io.fairlead.server.nacos.NacosRules;
+import io.fairlead.server.zookeeper.ZooKeeperRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +25,9 @@ import java.util.Set;
  * @param eureka what holds for clients of Eureka
  * @param consul what holds for clients of Consul
  * @param nacos what holds for clients of Nacos
+ * @param zooKeeper what holds for clients of ZooKeeper
+ * @param dns what holds for DNS
+ * @param hasV2 whether the keys are served as etcd 2 did, too
  * @param tracing who is told of their calls
  */
 public record ClientRules(
@@ -38,6 +43,9 @@ public record ClientRules(
         EurekaRules eureka,
         ConsulRules consul,
         NacosRules nacos,
+        ZooKeeperRules zooKeeper,
+        DnsRules dns,
+        boolean hasV2,
         TracingRules tracing) {
 
     /** etcd's, which hold unless something else is said. */
@@ -54,5 +62,8 @@ public record ClientRules(
             EurekaRules.DEFAULTS,
             ConsulRules.DEFAULTS,
             NacosRules.DEFAULTS,
+            ZooKeeperRules.DEFAULTS,
+            DnsRules.DEFAULTS,
+            false,
             TracingRules.OFF);
 }

@@ -11,10 +11,11 @@ import io.fairlead.server.config.ConfigCenter;
 import io.fairlead.server.config.rest.ConfigRoutes;
 import io.fairlead.server.console.Console;
 import io.fairlead.server.consul.ConsulRoutes;
+import io.fairlead.server.etcd2.KeysRoutes;
 import io.fairlead.server.eureka.EurekaRoutes;
 import io.fairlead.server.members.Colleagues;
 import io.fairlead.server.members.PeerPages;
-import io.fairlead.server.nacos.NacosRpcs;
+import io.fairlead.server.nacos.NacosDoor;
 import io.fairlead.server.ops.RegistryMetrics;
 import io.fairlead.server.registry.ExpiryBrake;
 import io.fairlead.server.registry.Registry;
@@ -26,18 +27,21 @@ import io.fairlead.server.rest.ReleaseRoutes;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.spring.SpringRoutes;
 import io.fairlead.server.web.WebRoutes;
+import io.fairlead.server.xds.XdsDoor;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
 
 /** The registry and the config centre, and the doors to them over HTTP: their own, and those of others' clients. */
 final class HttpServices implements AutoCloseable {
     private final WebRoutes routes = new WebRoutes();
+    private final Registry registry;
     private final ActiveChecks checks;
-    private final NacosRpcs nacos;
+    private final NacosDoor nacos;
     private final Vitals vitals;
     private final Worker worker;
 
-    private HttpServices(ActiveChecks checks, NacosRpcs nacos, Vitals vitals, Worker worker) {
+    private HttpServices(Registry registry, ActiveChecks checks, NacosDoor nacos, Vitals vitals, Worker worker) {
+        this.registry = registry;
         this.checks = checks;
         this.nacos = nacos;
         this.vitals = vitals;
@@ -49,7 +53,7 @@ final class HttpServices implements AutoCloseable {
      *
      * @param vitals of this member; closed with this
      * @param peerPages where other members ask about this one
-     * @param rpcs gets what clients of Nacos call
+     * @param rpcs gets what clients of Nacos and xDS call
      */
     static HttpServices open(
             ServerConfig config,
@@ -73,11 +77,16 @@ final class HttpServices implements AutoCloseable {
                 clock);
         new Listening(registry, () -> replica.standing().leader() == replica.memberId(), worker, clock);
         ConfigCenter configs = new ConfigCenter(replica);
-        HttpServices services = new HttpServices(checks, new NacosRpcs(registry, configs, worker), vitals, worker);
+        HttpServices services =
+                new HttpServices(registry, checks, new NacosDoor(replica, registry, configs, worker), vitals, worker);
         new RegistryRoutes(registry).addTo(services.routes);
         new EurekaRoutes(registry, clock, config.clients().eureka()).addTo(services.routes);
         new ConsulRoutes(registry, replica, worker, config.clients().consul()).addTo(services.routes);
-        services.nacos.addTo(rpcs);
+        services.nacos.addTo(rpcs, services.routes, config.auth().tokenTtl());
+        new XdsDoor(registry, () -> replica.standing().hasLeader(), worker).addTo(rpcs);
+        if (config.clients().hasV2()) {
+            new KeysRoutes(replica).addTo(services.routes);
+        }
         new ConfigRoutes(configs).addTo(services.routes);
         new SpringRoutes(configs).addTo(services.routes);
         new ReleaseRoutes(new Releases(replica, registry, configs)).addTo(services.routes);
@@ -92,6 +101,10 @@ final class HttpServices implements AutoCloseable {
     /** This member goes, and not its clients: they will connect to others, and what they have registered waits for them. */
     void leaveClients() {
         nacos.leaveClients();
+    }
+
+    Registry registry() {
+        return registry;
     }
 
     /** What is served. */

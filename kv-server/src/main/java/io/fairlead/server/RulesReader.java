@@ -23,8 +23,11 @@ import static io.fairlead.server.settings.Setting.DISTRIBUTED_TRACING_ADDRESS;
 import static io.fairlead.server.settings.Setting.DISTRIBUTED_TRACING_INSTANCE_ID;
 import static io.fairlead.server.settings.Setting.DISTRIBUTED_TRACING_SAMPLING_RATE;
 import static io.fairlead.server.settings.Setting.DISTRIBUTED_TRACING_SERVICE_NAME;
+import static io.fairlead.server.settings.Setting.DNS_PORT;
+import static io.fairlead.server.settings.Setting.DNS_USER;
 import static io.fairlead.server.settings.Setting.ENABLE_DISTRIBUTED_TRACING;
 import static io.fairlead.server.settings.Setting.ENABLE_GRPC_GATEWAY;
+import static io.fairlead.server.settings.Setting.ENABLE_V2;
 import static io.fairlead.server.settings.Setting.EUREKA_LEASE_EXISTS_RULE;
 import static io.fairlead.server.settings.Setting.EUREKA_PEERS;
 import static io.fairlead.server.settings.Setting.EUREKA_PORT;
@@ -41,17 +44,22 @@ import static io.fairlead.server.settings.Setting.QUOTA_BACKEND_BYTES;
 import static io.fairlead.server.settings.Setting.REGISTRY_CHECK_ALLOW;
 import static io.fairlead.server.settings.Setting.STRICT_RECONFIG_CHECK;
 import static io.fairlead.server.settings.Setting.WARNING_UNARY_REQUEST_DURATION;
+import static io.fairlead.server.settings.Setting.ZOOKEEPER_PORT;
+import static io.fairlead.server.settings.Setting.ZOOKEEPER_SERVICES_PATH;
 
+import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.ClusterRules.AutoCompactionMode;
 import io.fairlead.server.ServerConfig.HostPortUrl;
 import io.fairlead.server.backup.BackupRules;
 import io.fairlead.server.checks.CheckGuard;
 import io.fairlead.server.consul.ConsulRules;
+import io.fairlead.server.dns.DnsRules;
 import io.fairlead.server.eureka.EurekaRules;
 import io.fairlead.server.nacos.NacosRules;
 import io.fairlead.server.settings.Durations;
 import io.fairlead.server.settings.Setting;
 import io.fairlead.server.settings.SettingValues;
+import io.fairlead.server.zookeeper.ZooKeeperRules;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -155,7 +163,18 @@ final class RulesReader {
                 eurekaRules(values, problems),
                 new ConsulRules(number(values, CONSUL_PORT, 0, MAX_PORT, problems), values.text(CONSUL_KEY_PREFIX)),
                 new NacosRules(number(values, NACOS_PORT, 0, MAX_PORT - NacosRules.GRPC_OFFSET, problems)),
+                zooKeeperRules(values, problems),
+                new DnsRules(number(values, DNS_PORT, 0, MAX_PORT, problems), values.text(DNS_USER)),
+                values.isOn(ENABLE_V2),
                 tracingRules(values, problems));
+    }
+
+    private static ZooKeeperRules zooKeeperRules(SettingValues values, List<String> problems) {
+        String path = values.text(ZOOKEEPER_SERVICES_PATH).replaceFirst("/$", "");
+        if (!TreePaths.isValid(path)) {
+            problems.add("--zookeeper-services-path is '" + path + "', must be a path such as /services");
+        }
+        return new ZooKeeperRules(number(values, ZOOKEEPER_PORT, 0, MAX_PORT, problems), path);
     }
 
     private static TracingRules tracingRules(SettingValues values, List<String> problems) {

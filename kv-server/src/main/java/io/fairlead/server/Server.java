@@ -93,6 +93,7 @@ public final class Server implements AutoCloseable {
     private final Quota quota;
     private final Backups backups;
     private final HttpServices services;
+    private final SocketDoors sockets;
     private final Replica replica;
     private final HealthService health;
     private final CompletableFuture<Long> led;
@@ -112,6 +113,7 @@ public final class Server implements AutoCloseable {
             Quota quota,
             Backups backups,
             HttpServices services,
+            SocketDoors sockets,
             Replica replica,
             HealthService health,
             CompletableFuture<Long> led,
@@ -129,6 +131,7 @@ public final class Server implements AutoCloseable {
         this.quota = quota;
         this.backups = backups;
         this.services = services;
+        this.sockets = sockets;
         this.replica = replica;
         this.health = health;
         this.led = led;
@@ -155,6 +158,7 @@ public final class Server implements AutoCloseable {
      */
     public static Server start(ServerConfig options, UnaryOperator<Transport> network) {
         DataDirectory.prepare(options.dataDirectory());
+        SocketDoors sockets = new SocketDoors();
         RaftNode node = null;
         RaftGroup<KvResult> opened = null;
         try {
@@ -296,7 +300,9 @@ public final class Server implements AutoCloseable {
                     grpc::refusedRequests,
                     () -> grpc.closedConnections() + gateway.closedConnections());
             Pages pages = new Pages(replica, registry);
-            HttpDoors doors = new HttpDoors(config, pages, gateway, new SignIn(rpcs), services, tracer);
+            SignIn signIn = new SignIn(rpcs);
+            sockets.open(config, tls.clients(), replica, signIn, services);
+            HttpDoors doors = new HttpDoors(config, pages, gateway, signIn, services, tracer);
             FrontEnd frontEnd = FrontEnd.open(config, tls.clients(), grpc, doors.all(), pages, doors.onOwnPorts());
 
             Newcomers newcomers = new Newcomers(group, node.workers().start("newcomers"), config.electionTimeout());
@@ -318,6 +324,7 @@ public final class Server implements AutoCloseable {
                             node.workers(),
                             registry),
                     services,
+                    sockets,
                     replica,
                     health,
                     led,
@@ -336,10 +343,12 @@ public final class Server implements AutoCloseable {
                     named.andThen((id, name) -> keep(cluster, id, name)));
             return server;
         } catch (StartException e) {
+            sockets.close();
             closeQuietly(node);
             throw e;
         } catch (IOException | RuntimeException | LinkageError e) {
             Throwable cause = opened == null ? e : causeOf(e, opened);
+            sockets.close();
             closeQuietly(node);
             throw new StartException(problem(cause, options.dataDirectory()), cause);
         }
@@ -565,6 +574,7 @@ public final class Server implements AutoCloseable {
     /** Answers no client until then, and keeps their connections, as a process does that was stopped for a while. */
     public void stall(CompletableFuture<?> until) {
         frontEnd.stall(until);
+        sockets.stall(until);
     }
 
     /** Ends without a word to clients, whose connections break; hands nothing over. */
@@ -590,6 +600,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void closeHelpers() {
+        sockets.close();
         newcomers.close();
         compaction.close();
         comparer.close();

@@ -118,7 +118,7 @@ public record ServerConfig(
     }
 
     /** A port on all hosts on which clients are served; nowhere if it is none. */
-    private List<HostPortUrl> besideClients(int port) {
+    List<HostPortUrl> besideClients(int port) {
         Map<String, HostPortUrl> byHost = new LinkedHashMap<>();
         if (port > 0) {
             listenClients.forEach(

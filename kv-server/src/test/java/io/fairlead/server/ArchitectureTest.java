@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.server.replica.Caller;
@@ -39,6 +40,7 @@ class ArchitectureTest {
         "io.fairlead.kv",
         "io.fairlead.kv.auth",
         "io.fairlead.kv.limit",
+        "io.fairlead.kv.tree",
         "io.fairlead.kv.watch",
         "io.fairlead.kv.proto..",
         "com.google.protobuf.."
@@ -47,7 +49,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule a_door_knows_the_replica_and_the_methods_but_neither_raft_nor_rocksdb = noClasses()
             .that()
-            .resideInAnyPackage(ETCD, GATEWAY, CONFIG, SPRING)
+            .resideInAnyPackage(
+                    ETCD, GATEWAY, CONFIG, SPRING, "..server.etcd2..", "..server.zookeeper..", "..server.dns..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -69,6 +72,12 @@ class ArchitectureTest {
                             "org.jspecify..",
                             "com.fasterxml.jackson..")
                     .or(belongToAnyOf(Caller.class, Freshness.class, KeyRange.class)));
+
+    @ArchTest
+    static final ArchRule no_door_knows_another = SlicesRuleDefinition.slices()
+            .matching("io.fairlead.server.(etcd|etcd2|eureka|consul|nacos|zookeeper|dns|xds|spring)..")
+            .should()
+            .notDependOnEachOther();
 
     @ArchTest
     static final ArchRule a_door_does_not_know_what_carries_its_calls = noClasses()

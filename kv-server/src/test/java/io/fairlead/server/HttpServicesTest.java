@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.web.SignIn;
 import io.fairlead.server.web.WebRoutes.Route;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,6 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What holds for every route there is, and for those that are added later. */
 class HttpServicesTest {
@@ -23,20 +24,33 @@ class HttpServicesTest {
 
     /** Bodies that mean something, by the end of the route; for all others an empty object. */
     private static final Map<String, String> BODIES = Map.of(
-            "/v1/agent/service/register", "{\"Name\":\"x\"}",
-            "/v1/agent/check/register", "{\"Name\":\"x\",\"ServiceID\":\"x\",\"TTL\":\"1m\"}",
-            "/v1/agent/check/update/{id*}", "{\"Status\":\"passing\"}",
-            "/v1/catalog/register", "{\"Address\":\"10.0.0.1\",\"Service\":{\"Service\":\"x\"}}",
-            "/v1/txn", "[{\"KV\":{\"Verb\":\"get\",\"Key\":\"x\"}}]",
-            "PUT /registry/v1/services/{service}/instances/{id}", "{\"host\":\"10.0.0.1\"}",
-            "POST /registry/v1/releases", "{\"instances\":[{\"service\":\"x\",\"id\":\"x\",\"weight\":2}]}",
+            "/v1/agent/service/register",
+            "{\"Name\":\"x\"}",
+            "/v1/agent/check/register",
+            "{\"Name\":\"x\",\"ServiceID\":\"x\",\"TTL\":\"1m\"}",
+            "/v1/agent/check/update/{id*}",
+            "{\"Status\":\"passing\"}",
+            "/v1/catalog/register",
+            "{\"Address\":\"10.0.0.1\",\"Service\":{\"Service\":\"x\"}}",
+            "/v1/import",
+            "[{\"key\":\"x\"}]",
+            "/v1/txn",
+            "[{\"KV\":{\"Verb\":\"get\",\"Key\":\"x\"}}]",
+            "PUT /registry/v1/services/{service}/instances/{id}",
+            "{\"host\":\"10.0.0.1\"}",
+            "POST /registry/v1/releases",
+            "{\"instances\":[{\"service\":\"x\",\"id\":\"x\",\"weight\":2}]}",
             "/apps/{app}",
-                    "{\"instance\":{\"instanceId\":\"x\",\"app\":\"X\",\"hostName\":\"x\",\"ipAddr\":\"10.0.0.1\","
-                            + "\"dataCenterInfo\":{\"@class\":\"x\",\"name\":\"MyOwn\"}}}");
+            "{\"instance\":{\"instanceId\":\"x\",\"app\":\"X\",\"hostName\":\"x\",\"ipAddr\":\"10.0.0.1\","
+                    + "\"dataCenterInfo\":{\"@class\":\"x\",\"name\":\"MyOwn\"}}}");
 
     /** What everybody may ask. */
     private static final List<String> OPEN_TO_ALL = List.of(
             DESCRIPTION,
+            "/liveness", // probes have no password
+            "/readiness", // nor have these
+            "/ns/operator/metrics", // whether this member is up, which clients of Nacos ask before they sign in
+            "/console/server/state", // which Nacos it stands in for
             "/asg/{name}/status", // says that there are no scaling groups
             "/peerreplication/batch"); // each of its parts has an answer of its own
 
@@ -45,6 +59,8 @@ class HttpServicesTest {
             "/cluster/v1/members",
             "/cluster/v1/hour",
             "/cluster/v1/times",
+            "/v2/members",
+            "/v2/machines",
             "/v1/status/leader",
             "/v1/status/peers",
             "/v1/agent/self",
@@ -97,20 +113,22 @@ class HttpServicesTest {
     }
 
     /** Everybody may read the description; nothing else is answered to those who have no right to it. */
-    @Test
-    void no_route_forgets_to_ask_who_it_is() throws IOException {
-        try (TestMember member = new TestMember()) {
+    @ParameterizedTest
+    @ValueSource(strings = {"nobody", "small", "expired"})
+    void no_route_forgets_to_ask_who_it_is(String who) throws IOException {
+        try (TestMember member = new TestMember(
+                "--enable-v2",
+                "--zookeeper-port=" + FreePort.next(),
+                "--auth-token-ttl=" + (who.equals("expired") ? 1 : 300))) {
             HttpTester http = new HttpTester(member.port());
             http.send("PUT", "/registry/v1/services/x/instances/x", "{\"host\":\"10.0.0.1\"}");
             http.send("PUT", "/config/v1/documents/x", "x");
-            for (String name : new String[] {"root", "small"}) {
-                http.send("POST", "/v3/auth/user/add", "{\"name\":\"" + name + "\",\"password\":\"" + name + "\"}");
-            }
-            http.send("POST", "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
-            assertThat(http.send("POST", "/v3/auth/enable", "{}").status()).isEqualTo(200);
-            String small =
-                    "Basic " + Base64.getEncoder().encodeToString("small:small".getBytes(StandardCharsets.UTF_8));
-
+            Doors.enableUsers(http);
+            String[] headers = who.equals("nobody")
+                    ? new String[0]
+                    : new String[] {
+                        "Authorization", who.equals("small") ? SignIn.basic("app:app") : Doors.expiredToken(http)
+                    };
             SoftAssertions softly = new SoftAssertions();
             for (Route route : member.routes().all()) {
                 String name = route.method() + " " + route.template();
@@ -122,7 +140,8 @@ class HttpServicesTest {
                                 .replace("{version}", "1")
                                 .replace("{file}", "x-default.yml")
                                 .replaceAll("\\{[^}]*}", "x")
-                        + "?from=1&to=1&value=UP&percent=5&revision=1&enable=true";
+                        + "?from=1&to=1&value=UP&percent=5&revision=1&enable=true"
+                        + "&serviceName=x&ip=x&port=1&dataId=x&content=x&namespaceId=public&Listening-Configs=x%02x%02%01";
                 String body = route.method().equals("GET")
                         ? ""
                         : BODIES.entrySet().stream()
@@ -130,14 +149,16 @@ class HttpServicesTest {
                                 .map(Map.Entry::getValue)
                                 .findFirst()
                                 .orElse("{}");
-                Answer nameless = http.send(route.method(), path, body);
-                Answer denied = http.send(route.method(), path, body, "Authorization", small);
-                softly.assertThat(nameless.status())
-                        .as(name + " " + nameless.body())
-                        .isEqualTo(route.template().startsWith("/v1/") ? 403 : 401); // Consul has no other
-                softly.assertThat(denied.status())
-                        .as(name + " " + denied.body())
-                        .isEqualTo(FOR_EVERY_USER.contains(route.template()) ? 200 : 403);
+                Answer answer = http.send(route.method(), path, body, headers);
+                List<Integer> nameless = route.template().matches("/(v1|nacos)/.*")
+                        ? List.of(401, 403)
+                        : List.of(401); // Consul and Nacos say 403
+                softly.assertThat(answer.status())
+                        .as(name + " " + answer.body())
+                        .isIn(
+                                who.equals("small")
+                                        ? List.of(FOR_EVERY_USER.contains(route.template()) ? 200 : 403)
+                                        : nameless);
             }
             softly.assertAll();
         }

@@ -61,14 +61,55 @@ class ManualsTest {
                 .doesNotContain("error");
     }
 
+    @Test
+    void consul_has_a_service_and_keys_that_have_moved_in() throws Exception {
+        assertThat(printed("consul.md"))
+                .contains("\"Address\":\"10.0.0.1\"", "new      app/limit", "Nothing was written", "Imported.");
+    }
+
+    @Test
+    void nacos_has_a_service_and_documents_that_have_moved_in() throws Exception {
+        TypedPage.assumeInstalled("jar");
+        assertThat(printed("nacos.md"))
+                .contains(
+                        "\"ip\":\"10.0.0.1\"",
+                        "limit: 5",
+                        "changed  DEFAULT_GROUP/orders.yaml",
+                        "Imported.",
+                        "\"succCount\":1");
+    }
+
+    @Test
+    void zookeepers_nodes_are_there_for_curl() throws Exception {
+        assertThat(printed("zookeeper.md"))
+                .contains("[\"users-service\"]", "\"data\":\"http://10.0.0.2:8080\"", "/jobs/job-0000000000")
+                .doesNotContain("error");
+    }
+
+    @Test
+    void dig_finds_a_service() throws Exception {
+        TypedPage.assumeInstalled("dig");
+        assertThat(printed("dns-and-xds.md")).contains("10.0.0.1\n", "8080 0a000001.addr.fairlead.");
+    }
+
+    @Test
+    void the_keys_of_etcd_2_are_those_of_etcd_3() throws Exception {
+        assertThat(printed("etcd2.md"))
+                .contains("compareAndSwap", "/services/orders/a\n10.0.0.2:8080")
+                .doesNotContain("errorCode");
+    }
+
     private String printed(String page) throws Exception {
         TypedPage.assumeInstalled("curl", "etcdctl");
         String commands = String.join("", TypedPage.blocks(page));
-        try (TestMember member = new TestMember()) {
+        int dns = FreePort.next();
+        try (TestMember member =
+                new TestMember("--enable-v2", "--dns-port=" + dns, "--zookeeper-port=" + FreePort.next())) {
             return new TypedPage(directory, Map.of())
                     .type("export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=127.0.0.1:2379\n"
                             .concat(commands)
-                            .replace("2379", String.valueOf(member.port())));
+                            .replace("2379", String.valueOf(member.port()))
+                            .replace("-p 8600", "-p " + dns));
         }
     }
 }

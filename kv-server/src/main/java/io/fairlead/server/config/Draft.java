@@ -46,6 +46,11 @@ public final class Draft {
         return content;
     }
 
+    /** The digest that it will have. */
+    public String md5() {
+        return Version.md5(content);
+    }
+
     /** What the file was saved in. */
     public Charset charset() {
         return charset;

@@ -62,7 +62,7 @@ public record Version(
         return new Version(number, action, time, author, type, md5, "", rule);
     }
 
-    private static String md5(String content) {
+    static String md5(String content) {
         try {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("MD5").digest(content.getBytes(StandardCharsets.UTF_8)));

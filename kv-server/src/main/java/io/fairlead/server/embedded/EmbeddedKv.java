@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -114,7 +115,7 @@ public final class EmbeddedKv implements AutoCloseable {
             try {
                 Path temporary = directory == null ? Files.createTempDirectory("fairlead-") : null;
                 Path home = temporary == null ? Objects.requireNonNull(directory) : temporary;
-                List<Integer> ports = freePorts(2 * size);
+                List<Integer> ports = freePorts(4 * size);
                 List<EmbeddedMember> members = new ArrayList<>();
                 Network network = new Network();
                 for (int i = 0; i < size; i++) {
@@ -141,6 +142,18 @@ public final class EmbeddedKv implements AutoCloseable {
                     "--listen-peer-urls=" + peers,
                     "--initial-advertise-peer-urls=" + peers,
                     "--initial-cluster=" + String.join(",", cluster)));
+            Map.of(
+                            "--zookeeper-port",
+                            ports.get(2 * size + member),
+                            "--dns-port",
+                            ports.get(3 * size + member),
+                            "--enable-v2",
+                            true)
+                    .forEach((door, value) -> {
+                        if (options.stream().noneMatch(option -> option.startsWith(door))) {
+                            arguments.add(door + "=" + value);
+                        }
+                    });
             arguments.addAll(options);
             return ServerConfig.parse(arguments.toArray(String[]::new));
         }

@@ -6,6 +6,7 @@ import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,17 @@ public final class EmbeddedMember {
             throw new IllegalStateException("member " + this + " does not run");
         }
         return running.server();
+    }
+
+    /** Where clients of ZooKeeper reach it, as their connect strings have it. */
+    public String zooKeeper() {
+        return endpoint().getHost() + ":" + config.clients().zooKeeper().port();
+    }
+
+    /** Where it answers DNS. */
+    public InetSocketAddress dns() {
+        return new InetSocketAddress(
+                endpoint().getHost(), config.clients().dns().port());
     }
 
     long id() {

@@ -16,7 +16,14 @@ record Answer(String type, ObjectNode json) {
     static final int UNREGISTERED = 301;
 
     static final int UNKNOWN_TYPE = 302;
-    static final int DENIED = 403;
+    static final int NOT_READY = 300;
+
+    /** Something that a client is told unasked. */
+    static Answer push(String type) {
+        ObjectNode json = InstanceJson.MAPPER.createObjectNode();
+        json.putObject("headers");
+        return new Answer(type, json);
+    }
 
     /** It went well. */
     static Answer done(String type) {

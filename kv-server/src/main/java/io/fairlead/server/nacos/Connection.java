@@ -1,39 +1,46 @@
 package io.fairlead.server.nacos;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.fairlead.server.registry.Instance;
-import io.fairlead.server.registry.ServiceKey;
+import io.fairlead.server.registry.InstanceKey;
 import io.fairlead.server.rpc.Responses;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * A client, as long as it is connected. What it has registered lives with it.
  *
- * <p><b>Threads:</b> any.
+ * <p><b>Threads:</b> any; what it follows and was told is guarded by this.
  */
 final class Connection {
+    private static final int MAX_UNREAD_BYTES = 1 << 20;
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final String id;
     private final Responses responses;
-    private final AtomicLong lastPush = new AtomicLong();
-    private final Map<String, Runnable> unacknowledged = new ConcurrentHashMap<>();
+    private final Map<Object, Runnable> followed = new HashMap<>();
+    private final Map<Object, Push> unacknowledged = new HashMap<>();
+    private final Map<String, Object> subjects = new HashMap<>();
+    private final AtomicReference<CompletableFuture<Boolean>> lastTurn = new AtomicReference<>(completedFuture(true));
+    private long lastPush;
 
-    /** What it has registered: one instance or one batch for each service. */
-    final Map<ServiceKey, List<Instance>> instances = new ConcurrentHashMap<>();
-
-    /** Which services it wants to hear of, and which of their clusters, as it has written them. */
-    final Map<ServiceKey, String> subscriptions = new ConcurrentHashMap<>();
-
-    /** Which documents it listens to. */
-    final Map<Listened, String> documents = new ConcurrentHashMap<>();
+    /** What it has registered. */
+    final Map<InstanceKey, Instance> instances = new ConcurrentHashMap<>();
 
     volatile long heardNanos = System.nanoTime();
-    volatile boolean isAsked;
     volatile boolean isOver;
 
-    /** A document, with the namespace as the client has written it: it knows it by that. */
-    record Listened(String tenant, String group, String name) {}
+    /** Whether it was told to go on at another member. */
+    volatile boolean isSentAway;
+
+    private record Push(String request, Answer message, long atNanos) {}
 
     Connection(String id, Responses responses) {
         this.id = id;
@@ -47,7 +54,29 @@ final class Connection {
     /** It lives. */
     void heard() {
         heardNanos = System.nanoTime();
-        isAsked = false;
+    }
+
+    /** Changes its instances when the change before is over. */
+    CompletionStage<Void> inTurn(Supplier<CompletionStage<Void>> change) {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        return lastTurn.getAndSet(over)
+                .thenCompose(any -> change.get())
+                .whenComplete((none, failure) -> over.complete(true));
+    }
+
+    /** It hears of a service or a document, until {@code stop} is run. */
+    synchronized void follow(Object subject, Runnable stop) {
+        Runnable outdated = isOver ? stop : followed.put(subject, stop);
+        if (outdated != null) {
+            outdated.run();
+        }
+    }
+
+    synchronized void unfollow(Object subject) {
+        Runnable stop = followed.remove(subject);
+        if (stop != null) {
+            stop.run();
+        }
     }
 
     /** Tells it something that needs no answer. */
@@ -55,25 +84,41 @@ final class Connection {
         responses.send(Request.written(message));
     }
 
-    /** Tells it something, and has {@code again} run if it does not say that it has heard. */
-    void push(Answer message, Runnable again) {
-        String request = Long.toString(lastPush.incrementAndGet());
-        unacknowledged.put(request, again);
-        tell(message.with("requestId", request));
+    /** Tells it something until it says that it has heard. One that does not read costs the last word on each subject. */
+    synchronized void push(Object subject, Answer message) {
+        String request = Long.toString(++lastPush);
+        Push outdated = unacknowledged.put(subject, new Push(request, message, System.nanoTime()));
+        if (outdated != null) {
+            subjects.remove(outdated.request);
+        }
+        subjects.put(request, subject);
+        if (responses.waitingBytes() < MAX_UNREAD_BYTES) {
+            tell(message.with("requestId", request));
+        }
     }
 
-    void acknowledge(String request) {
-        unacknowledged.remove(request);
+    synchronized void acknowledge(String request) {
+        Object subject = subjects.remove(request);
+        if (subject != null) {
+            unacknowledged.remove(subject);
+        }
     }
 
-    /** What it has not said to have heard. */
-    List<Runnable> takeUnacknowledged() {
-        List<Runnable> missing = List.copyOf(unacknowledged.values());
-        unacknowledged.clear();
-        return missing;
+    synchronized void repeatUnacknowledged() {
+        Map.copyOf(unacknowledged).forEach((subject, push) -> {
+            if (System.nanoTime() - push.atNanos > REPEAT_NANOS) {
+                push(subject, push.message);
+            }
+        });
     }
 
     void end() {
         responses.end();
+    }
+
+    synchronized void closed() {
+        isOver = true;
+        followed.values().forEach(Runnable::run);
+        followed.clear();
     }
 }

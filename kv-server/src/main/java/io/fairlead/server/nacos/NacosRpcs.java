@@ -1,10 +1,8 @@
 package io.fairlead.server.nacos;
 
-import io.fairlead.raft.spi.Worker;
-import io.fairlead.server.auth.DeniedException;
-import io.fairlead.server.config.ConfigCenter;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.fairlead.server.nacos.proto.Payload;
-import io.fairlead.server.registry.Registry;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Requests;
@@ -16,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What Nacos' clients call over gRPC. A client opens a stream, on which it is told things, and asks by single calls: that they
@@ -25,33 +23,33 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads:</b> any.
  */
-public final class NacosRpcs {
-    private static final Logger LOG = LoggerFactory.getLogger(NacosRpcs.class);
-    private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
+final class NacosRpcs {
+
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long END_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Naming naming;
     private final Configs configs;
-    private final Worker worker;
+    private final BooleanSupplier hasLeader;
     private final Map<String, Connection> connections = new ConcurrentHashMap<>();
     private volatile boolean isLeaving;
 
-    /** Calls to the registry and the config centre; {@code worker} looks after the connections. */
-    public NacosRpcs(Registry registry, ConfigCenter center, Worker worker) {
-        this.naming = new Naming(registry, worker);
-        this.configs = new Configs(center);
-        this.worker = worker;
-        worker.schedule(TICK_NANOS, this::tick);
+    /** At how many ticks in a row there was no leader. */
+    private volatile int leaderless;
+
+    NacosRpcs(Naming naming, Configs configs, BooleanSupplier hasLeader) {
+        this.naming = naming;
+        this.configs = configs;
+        this.hasLeader = hasLeader;
     }
 
     /** Connections that end from now on are ended by this member: their clients go on, at another one. */
-    public void leaveClients() {
+    void leaveClients() {
         isLeaving = true;
     }
 
     /** Serves them. */
-    public void addTo(Rpcs rpcs) {
+    void addTo(Rpcs rpcs) {
         Payload empty = Payload.getDefaultInstance();
         rpcs.unary("Request/request", empty, empty, this::asked);
         rpcs.streaming("BiRequestStream/requestBiStream", empty, empty, Stream::new);
@@ -74,7 +72,7 @@ public final class NacosRpcs {
             if (request.type().equals("ConnectionSetupRequest")) {
                 connections.put(caller.address(), connection);
                 if (request.json().path("abilityTable").isObject()) {
-                    Answer ack = Answer.done("SetupAckRequest");
+                    Answer ack = Answer.push("SetupAckRequest");
                     ack.json().putObject("abilityTable").put("supportPersistentInstanceByGrpc", true);
                     connection.tell(ack);
                 }
@@ -84,12 +82,16 @@ public final class NacosRpcs {
         }
 
         @Override
+        public void end() {
+            connection.end();
+        }
+
+        @Override
         public void closed() {
-            connection.isOver = true;
+            connection.closed();
             connections.remove(caller.address(), connection);
-            configs.closed(connection);
-            if (!isLeaving) {
-                naming.closed(connection);
+            if (!isLeaving && !connection.isSentAway) {
+                naming.deregisterAll(connection);
             }
         }
     }
@@ -112,7 +114,10 @@ public final class NacosRpcs {
                 .thenAccept(done -> reply.send(Request.written(done)));
     }
 
-    private CompletionStage<Answer> answer(Request request, @org.jspecify.annotations.Nullable Connection connection) {
+    private CompletionStage<Answer> answer(Request request, @Nullable Connection connection) {
+        if (isCutOff()) {
+            return completedFuture(Answer.failed("ErrorResponse", Answer.NOT_READY, "this member has no leader"));
+        }
         if (request.type().equals("ServerCheckRequest")) {
             Answer answer = Answer.done("ServerCheckResponse").with("connectionId", idOf(request.caller()));
             answer.json().put("supportAbilityNegotiation", true);
@@ -149,33 +154,34 @@ public final class NacosRpcs {
                         ? "ConfigChangeBatchListenResponse"
                         : type.replaceFirst("Request$", "Response").replace("PersistentInstance", "Instance");
         String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        if (cause instanceof DeniedException) {
-            return Answer.failed(expected, Answer.DENIED, "permission denied: " + message);
-        }
-        Integer code = Configs.codeOf(cause);
-        if (code == null) {
-            LOG.debug("a request of a Nacos client failed: type={}", type, cause);
-        }
-        return Answer.failed(expected, code == null ? 500 : code, message);
+        return Answer.failed(expected, Api.statusOf(cause), message);
     }
 
     // ------------------------------------------------------------------------------------------------ connections
 
-    private void tick() {
-        worker.schedule(TICK_NANOS, this::tick);
+    /** Such a member keeps nobody alive: its clients are to find one that can, before their instances expire there. */
+    private boolean isCutOff() {
+        return leaderless > 1 && !hasLeader.getAsBoolean();
+    }
+
+    /** To be called every few seconds, by one thread. */
+    void tick() {
+        int before = leaderless;
+        leaderless = hasLeader.getAsBoolean() ? 0 : before + 1;
         long now = System.nanoTime();
         for (Connection connection : connections.values()) {
             long silent = now - connection.heardNanos;
-            if (silent > END_NANOS) {
-                connection.end(); // What it has registered goes with it.
+            // One that seems silent because this process stood still has long registered elsewhere, which stays.
+            if (silent > END_NANOS || isCutOff()) {
+                connection.isSentAway = silent <= END_NANOS;
+                connection.end();
                 continue;
             }
-            if (silent > SILENCE_NANOS && !connection.isAsked) {
-                connection.isAsked = true;
-                connection.push(Answer.done("ClientDetectionRequest"), () -> {});
+            if (silent > SILENCE_NANOS) {
+                connection.push(connection, Answer.push("ClientDetectionRequest"));
             }
             naming.renew(connection);
-            connection.takeUnacknowledged().forEach(Runnable::run);
+            connection.repeatUnacknowledged();
         }
     }
 }

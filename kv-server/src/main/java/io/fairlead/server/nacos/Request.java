@@ -14,11 +14,11 @@ import java.util.Map;
 /**
  * What a client has sent.
  *
- * @param type the name of its class
+ * @param metadata what stands before it
  * @param json its fields
  * @param caller who has sent it, with the token that stands inside
  */
-record Request(String type, JsonNode json, Caller caller) {
+record Request(Metadata metadata, JsonNode json, Caller caller) {
     /**
      * Reads what came over the network.
      *
@@ -31,8 +31,7 @@ record Request(String type, JsonNode json, Caller caller) {
             Map<String, String> headers = payload.getMetadata().getHeadersMap();
             String token = headers.getOrDefault(
                     "accessToken", json.path("headers").path("accessToken").asText(""));
-            return new Request(
-                    payload.getMetadata().getType(), json, token.isEmpty() ? caller : new SignedIn(caller, token));
+            return new Request(payload.getMetadata(), json, SignedIn.of(caller, token));
         } catch (IOException e) {
             throw new IllegalArgumentException("the body is no JSON: " + e.getMessage(), e);
         }
@@ -57,57 +56,15 @@ record Request(String type, JsonNode json, Caller caller) {
         return value.isNull() ? "" : value.asText("");
     }
 
-    /** Whoever names no group means this one. */
-    String group(String field) {
-        String group = text(field);
-        return group.isEmpty() ? io.fairlead.server.registry.InstanceKey.GROUP : group;
+    Reader reader() {
+        return new Reader(
+                caller,
+                metadata.getClientIp(),
+                text("tag").isEmpty() ? metadata.getHeadersOrDefault("Vipserver-Tag", "") : text("tag"));
     }
 
-    /** {@code public}, nothing and no word at all are one namespace. */
-    static String namespace(String written) {
-        return written.isEmpty() ? io.fairlead.server.registry.InstanceKey.NAMESPACE : written;
-    }
-
-    /** Somebody whose token is in the message and not in a header. */
-    private record SignedIn(Caller caller, String token) implements Caller {
-        @Override
-        public String address() {
-            return caller.address();
-        }
-
-        @Override
-        public String commonName() {
-            return caller.commonName();
-        }
-
-        @Override
-        public String call() {
-            return caller.call();
-        }
-
-        @Override
-        public String traceParent() {
-            return caller.traceParent();
-        }
-
-        @Override
-        public boolean hasGivenUp() {
-            return caller.hasGivenUp();
-        }
-
-        @Override
-        public boolean isBehind() {
-            return caller.isBehind();
-        }
-
-        @Override
-        public void whenCaughtUp(Runnable action) {
-            caller.whenCaughtUp(action);
-        }
-
-        @Override
-        public void whenGivenUp(Runnable action) {
-            caller.whenGivenUp(action);
-        }
+    /** The name of its class. */
+    String type() {
+        return metadata.getType();
     }
 }

@@ -64,6 +64,14 @@ public enum Setting {
             "0",
             "a port for clients of Nacos, who expect 8848, and one a thousand above it for their gRPC; 0: none"),
 
+    // Clients of ZooKeeper, of DNS and of etcd 2.
+    ZOOKEEPER_PORT(NUMBER, "0", "a port for clients of ZooKeeper, who expect 2181; for all members or none; 0: none"),
+    ZOOKEEPER_SERVICES_PATH(
+            TEXT, "/services", "the node below which Curator's discovery shares its services with the registry"),
+    DNS_PORT(NUMBER, "0", "a port for DNS about SERVICE.NAMESPACE.fairlead, over UDP and TCP; 0: none"),
+    DNS_USER(TEXT, "", "the user whose rights questions over DNS have, where users are asked who they are"),
+    ENABLE_V2(SWITCH, "false", "whether keys that begin with a slash are served at /v2/keys too, as etcd 2 did"),
+
     // Clients of Consul.
     CONSUL_PORT(
             NUMBER,
@@ -212,7 +220,6 @@ public enum Setting {
     PROXY_DIAL_TIMEOUT(NUMBER, "1000", "a proxy's patience", needless(Why.NO_PROXY)),
     PROXY_WRITE_TIMEOUT(NUMBER, "5000", "a proxy's patience", needless(Why.NO_PROXY)),
     PROXY_READ_TIMEOUT(NUMBER, "0", "a proxy's patience", needless(Why.NO_PROXY)),
-    ENABLE_V2(SWITCH, "false", "the API of etcd 2", needless(Why.V2)),
     ENABLE_V2V3(TEXT, "", "the API of etcd 2", needless(Why.V2)),
     V2_DEPRECATION(TEXT, "not-yet", "the end of that API", needless(Why.V2));
 

@@ -38,7 +38,7 @@ record Standing(Fate fate, String why) {
                 "a member that finds no others would found a cluster of its own: name them with --initial-cluster";
         static final String NO_DISCOVERY = "there is no discovery";
         static final String NO_PROXY = "there is no proxy";
-        static final String V2 = "there is no API of etcd 2";
+        static final String V2 = "there is no store of etcd 2: --enable-v2 serves the same keys";
 
         private Why() {}
     }

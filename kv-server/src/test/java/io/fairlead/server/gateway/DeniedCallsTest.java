@@ -37,6 +37,8 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.WatchCreateRequest;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.server.Calls;
+import io.fairlead.server.Doors;
+import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.proto.health.HealthCheckRequest;
 import io.fairlead.server.proto.reflection.v1.ServerReflectionRequest;
@@ -315,6 +317,24 @@ class DeniedCallsTest {
     }
 
     @Test
+    void a_method_or_path_answers_nobody_whose_token_has_expired() throws Exception {
+        try (TestMember brief = new TestMember("--auth-token-ttl=1");
+                Calls nobody = new Calls("127.0.0.1:" + brief.port())) {
+            HttpTester http = new HttpTester(brief.port());
+            Doors.enableUsers(http);
+            String token = Doors.expiredToken(http);
+            assertThat(open(nobody.withToken(token), INVALID_TOKEN)).isEqualTo(named(OPEN_TO_ALL, Map.of()));
+            for (Map.Entry<String, String> route : Routes.all().entrySet()) {
+                String body = JsonFormat.printer()
+                        .print(request(route.getValue(), requireNonNull(methods.get(route.getValue()))));
+                assertThat(post(brief, route.getKey(), body, token).contains(INVALID_TOKEN))
+                        .as(route.getKey())
+                        .isNotEqualTo(isIn(OPEN_TO_ALL, route.getValue()));
+            }
+        }
+    }
+
+    @Test
     void a_method_answers_no_user_without_the_role_for_it() {
         assertThat(open(calls.withToken(small), DENIED)).isEqualTo(named(OPEN_TO_ALL, OPEN_TO_USERS));
     }
@@ -327,9 +347,9 @@ class DeniedCallsTest {
             assertThat(method).as(route.getKey()).isNotNull();
             if (method != null) {
                 String body = JsonFormat.printer().print(request(route.getValue(), method));
-                if (!post(route.getKey(), body, null).contains(NAMELESS)
-                        || !post(route.getKey(), body, small + "x").contains(INVALID_TOKEN)
-                        || !post(route.getKey(), body, small).contains(DENIED)) {
+                if (!post(member, route.getKey(), body, null).contains(NAMELESS)
+                        || !post(member, route.getKey(), body, small + "x").contains(INVALID_TOKEN)
+                        || !post(member, route.getKey(), body, small).contains(DENIED)) {
                     open.add(route.getValue());
                 }
             }
@@ -371,7 +391,7 @@ class DeniedCallsTest {
         return answer;
     }
 
-    private static String post(String path, String body, @Nullable String token) throws Exception {
+    private static String post(TestMember member, String path, String body, @Nullable String token) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + member.port() + "/v3/" + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))

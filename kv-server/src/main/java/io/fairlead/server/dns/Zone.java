@@ -1,0 +1,185 @@
+package io.fairlead.server.dns;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fairlead.server.registry.DomainNames;
+import io.fairlead.server.registry.Instance;
+import io.fairlead.server.registry.Registered;
+import io.fairlead.server.registry.Service;
+import io.fairlead.server.registry.Weights;
+import io.netty.util.NetUtil;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SOARecord;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.TXTRecord;
+import org.xbill.DNS.TextParseException;
+import org.xbill.DNS.Type;
+
+/** The registry at one revision, as records. */
+record Zone(DomainNames names) {
+    static final Name ORIGIN = Name.fromConstantString(DomainNames.ZONE + ".");
+    private static final long TTL_SECONDS = 2;
+
+    /** As many SRV records as TCP carries in one message. */
+    private static final int MAX_INSTANCES = 700;
+
+    private static final int MAX_TEXT_BYTES = 255;
+
+    /** An SRV record names a host, so addresses have names: their bytes in hexadecimal digits, before this. */
+    private static final String ADDRESSES = "addr." + DomainNames.ZONE;
+
+    private static final Pattern ADDRESS =
+            Pattern.compile("(\\p{XDigit}{8}|\\p{XDigit}{32})\\." + Pattern.quote(ADDRESSES));
+
+    /** RFC 2782: {@code _orders._tcp.public.fairlead}, and {@code _http._tcp.orders.public.fairlead}. */
+    private static final Pattern WITH_PROTOCOL = Pattern.compile("_([^.]+)\\._(?:tcp|udp)\\.(.+)");
+
+    void answer(Record question, Message response) {
+        response.getHeader().setFlag(Flags.AA);
+        Name asked = question.getName();
+        String name = asked.toString(true).toLowerCase(Locale.ROOT);
+        Matcher address = ADDRESS.matcher(name);
+        Service service = find(name);
+        Stream<Record> records = Stream.empty();
+        if (address.matches()) {
+            records = Stream.of(address(asked, HexFormat.of().parseHex(address.group(1))));
+        } else if (service != null) {
+            records = records(asked, question.getType(), chosen(service), response);
+        } else if (asked.equals(ORIGIN)) {
+            records = Stream.of(authority());
+        } else if (!name.equals(ADDRESSES) && !names.isAboveOne(name) && !name.matches("_(tcp|udp)\\..*")) {
+            response.getHeader().setRcode(Rcode.NXDOMAIN);
+        }
+        records.filter(one -> question.getType() == Type.ANY
+                        || one.getType() == question.getType()
+                        || one.getType() == Type.CNAME)
+                .distinct()
+                .forEach(one -> response.addRecord(one, Section.ANSWER));
+        if (response.getSection(Section.ANSWER).isEmpty()) {
+            response.addRecord(authority(), Section.AUTHORITY);
+        }
+    }
+
+    private @Nullable Service find(String name) {
+        Matcher parts = WITH_PROTOCOL.matcher(name);
+        if (!parts.matches()) {
+            return names.find(name);
+        }
+        Service service = names.find(parts.group(1) + "." + parts.group(2));
+        // gRPC asks for balancers under this name, and would take the instances for such.
+        return service != null || parts.group(1).equals("grpclb") ? service : names.find(parts.group(2));
+    }
+
+    /** Most clients take the first record: each instance is first as often as its weight says. */
+    private static List<Instance> chosen(Service service) {
+        return service.instances().stream()
+                .map(Registered::instance)
+                .filter(Instance::isAvailable)
+                .map(instance -> Map.entry(ThreadLocalRandom.current().nextExponential() / instance.weight(), instance))
+                .sorted(Map.Entry.comparingByKey())
+                .limit(MAX_INSTANCES)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private static Stream<Record> records(Name asked, int type, List<Instance> instances, Message response) {
+        if (type == Type.TXT) {
+            return instances.stream().map(instance -> text(asked, instance));
+        }
+        if (type == Type.SRV) {
+            instances.stream()
+                    .flatMap(instance -> host(instance).flatMap(host -> address(host, instance)))
+                    .distinct()
+                    .forEach(one -> response.addRecord(one, Section.ADDITIONAL));
+            ToIntFunction<Instance> weight = Weights.whole(instances, 65_535);
+            return instances.stream()
+                    .flatMap(instance -> host(instance)
+                            .map(host -> new SRVRecord(
+                                    asked,
+                                    DClass.IN,
+                                    TTL_SECONDS,
+                                    1,
+                                    weight.applyAsInt(instance),
+                                    instance.anyPort(),
+                                    host)));
+        }
+        List<Record> addresses =
+                instances.stream().flatMap(instance -> address(asked, instance)).toList();
+        return addresses.isEmpty()
+                ? instances.stream()
+                        .flatMap(Zone::host)
+                        .limit(1)
+                        .map(host -> new CNAMERecord(asked, DClass.IN, TTL_SECONDS, host))
+                : addresses.stream();
+    }
+
+    private static Stream<Record> address(Name name, Instance instance) {
+        return Stream.ofNullable(NetUtil.createByteArrayFromIpAddressString(instance.host()))
+                .map(bytes -> address(name, bytes));
+    }
+
+    private static Record address(Name name, byte[] bytes) {
+        return bytes.length == 4
+                ? new ARecord(name, DClass.IN, TTL_SECONDS, bytes)
+                : new AAAARecord(name, DClass.IN, TTL_SECONDS, bytes);
+    }
+
+    /** None if DNS has no such names. */
+    private static Stream<Name> host(Instance instance) {
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(instance.host());
+        try {
+            return Stream.of(Name.fromString(
+                    bytes == null ? instance.host() : HexFormat.of().formatHex(bytes) + "." + ADDRESSES, Name.root));
+        } catch (TextParseException e) {
+            return Stream.empty();
+        }
+    }
+
+    private static Record text(Name asked, Instance instance) {
+        Stream<String> own = Stream.of("id=" + instance.id(), "host=" + instance.host(), "port=" + instance.anyPort());
+        List<String> texts = Stream.concat(
+                        own,
+                        new TreeMap<>(instance.metadata())
+                                .entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()))
+                .filter(text -> text.getBytes(UTF_8).length <= MAX_TEXT_BYTES)
+                .limit(100)
+                .map(text -> text.replace("\\", "\\\\"))
+                .toList();
+        return new TXTRecord(asked, DClass.IN, TTL_SECONDS, texts);
+    }
+
+    /** Says, too, how long resolvers remember that something is not there. */
+    private Record authority() {
+        return new SOARecord(
+                ORIGIN,
+                DClass.IN,
+                TTL_SECONDS,
+                ORIGIN,
+                ORIGIN,
+                names.directory().revision() & 0xFFFF_FFFFL,
+                3600,
+                600,
+                86_400,
+                TTL_SECONDS);
+    }
+}

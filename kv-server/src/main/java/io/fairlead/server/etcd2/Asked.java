@@ -1,0 +1,60 @@
+package io.fairlead.server.etcd2;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fairlead.server.etcd2.KeysException.Kind;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.web.Form;
+import io.fairlead.server.web.WebRequest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** A request about a path, which has no slash at its end: the root's is empty. */
+record Asked(String method, String path, Form form, Caller caller) {
+    static final int MAX_DEPTH = 100;
+
+    static Asked of(WebRequest request) {
+        Deque<String> parts = new ArrayDeque<>();
+        for (String part : request.parameter("key").split("/", -1)) {
+            if (part.equals("..")) {
+                parts.pollLast();
+            } else if (!part.isEmpty() && !part.equals(".")) {
+                parts.add("/" + part);
+            }
+        }
+        String path = String.join("", parts);
+        Kind.INVALID_FIELD.when(
+                parts.size() > MAX_DEPTH || path.length() > 8192,
+                "a key has " + MAX_DEPTH + " parts and 8192 characters at most");
+        return new Asked(request.method(), path, new Form(request), request.caller());
+    }
+
+    boolean has(String name) {
+        return form.get(name) != null;
+    }
+
+    String text(String name) {
+        return requireNonNullElse(form.get(name), "");
+    }
+
+    boolean is(String name) {
+        Kind.INVALID_FIELD.when(
+                has(name) && !text(name).matches("(?i)[01tf]|true|false"), "invalid value for \"" + name + "\"");
+        return text(name).matches("(?i)[1t]|true");
+    }
+
+    /** 0 if it is not given. */
+    long index(String name) {
+        return number(name, Kind.INDEX);
+    }
+
+    /** 0 for ever; what is to end at once has a second. */
+    long ttl() {
+        return text("ttl").isEmpty() ? 0 : Math.max(1, number("ttl", Kind.TTL));
+    }
+
+    private long number(String name, Kind error) {
+        error.when(!text(name).matches("\\d{0,18}"), "invalid value for \"" + name + "\"");
+        return text(name).isEmpty() ? 0 : Long.parseLong(text(name));
+    }
+}

@@ -1,0 +1,199 @@
+package io.fairlead.server.etcd2;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.Compare;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.server.etcd2.KeysException.Kind;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.web.WebAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a request comes to at one revision: a transaction that has no effect if what it builds on has changed since. */
+final class Change {
+    static final String REFRESH = "refresh";
+
+    final TxnRequest.Builder txn = TxnRequest.newBuilder();
+
+    /** A directory without a key gets one in silence before it is deleted: those who wait hear of keys only. */
+    final boolean isFirstHalf;
+
+    private final Asked asked;
+    private final Hierarchy tree;
+    private final String path;
+    private final @Nullable Node before;
+    private final String action;
+    private @Nullable KeyValue written;
+
+    /**
+     * Works it out, or throws what is against it.
+     *
+     * @param lease for its time to live; 0 if it has none
+     */
+    Change(Asked asked, Hierarchy tree, long lease) {
+        this.asked = asked;
+        this.tree = tree;
+        boolean isInOrder = asked.method().equals("POST");
+        path = asked.path() + (isInOrder ? String.format(Locale.ROOT, "/%020d", tree.revision() + 1) : "");
+        Kind.ROOT.when(path.isEmpty(), "/");
+        before = tree.find(path);
+        action = action(asked);
+        check();
+        for (String key : List.of(path, path + "/")) {
+            txn.addCompare(StoreOps.unchanged(
+                    key, tree.get(key).map(KeyValue::getModRevision).orElse(0L)));
+        }
+        if (isInOrder) {
+            requireNothingNewIn(asked.path());
+        }
+        boolean isDirectory =
+                before != null ? before.isDirectory() || (action.equals("set") && asked.is("dir")) : asked.is("dir");
+        isFirstHalf = asked.method().equals("DELETE")
+                && isDirectory
+                && tree.get(path + "/").isEmpty()
+                && (asked.is("recursive") || tree.isEmpty(path));
+        if (isFirstHalf) {
+            txn.addSuccess(StoreOps.put(path + "/", ByteString.EMPTY, 0));
+        } else if (asked.method().equals("DELETE")) {
+            delete(isDirectory);
+        } else {
+            put(isDirectory, lease);
+        }
+        txn.addSuccess(StoreOps.put(
+                Hierarchy.ACTION,
+                ByteString.copyFromUtf8(
+                        (isFirstHalf || asked.is(REFRESH) ? REFRESH : action) + " " + path + (isDirectory ? "/" : "")),
+                0));
+    }
+
+    private static String action(Asked asked) {
+        Kind.NO_PREVIOUS_VALUE.when(
+                asked.has("prevValue") && asked.text("prevValue").isEmpty(), "\"prevValue\" cannot be empty");
+        boolean compares = asked.has("prevValue") || asked.index("prevIndex") > 0;
+        if (asked.method().equals("DELETE")) {
+            return compares ? "compareAndDelete" : "delete";
+        }
+        if (asked.method().equals("POST") || (asked.has("prevExist") && !asked.is("prevExist"))) {
+            return "create";
+        }
+        return compares ? "compareAndSwap" : asked.is("prevExist") ? "update" : "set";
+    }
+
+    private void check() {
+        Kind.REFRESH_WITH_VALUE.when(
+                asked.is(REFRESH) && !asked.text("value").isEmpty(), "A value was provided on a refresh");
+        Kind.REFRESH_WITHOUT_TTL.when(asked.is(REFRESH) && asked.ttl() == 0, "No TTL value set");
+        if (before == null) {
+            Kind.NOT_FOUND.when(asked.is(REFRESH) || !action.matches("set|create"), path);
+            return;
+        }
+        Kind.EXISTS.when(action.equals("create"), path);
+        boolean suitsDirectory = action.equals("delete")
+                ? asked.is("dir") || asked.is("recursive")
+                : action.equals("update") && asked.text("value").isEmpty();
+        Kind.NOT_A_FILE.when(before.isDirectory() && !suitsDirectory, path);
+        List<String> differences = new ArrayList<>();
+        String value = before.entry().getValue().toStringUtf8();
+        if (asked.has("prevValue") && !asked.text("prevValue").equals(value)) {
+            differences.add("[" + asked.text("prevValue") + " != " + value + "]");
+        }
+        long index = asked.index("prevIndex");
+        if (index > 0 && index != before.entry().getModRevision()) {
+            differences.add("[" + index + " != " + before.entry().getModRevision() + "]");
+        }
+        Kind.COMPARE_FAILED.when(!differences.isEmpty(), String.join(" ", differences));
+    }
+
+    private void requireNothingNewIn(String directory) {
+        txn.addCompare(StoreOps.unchanged(directory + "/", tree.revision() + 1).toBuilder()
+                .setRangeEnd(StoreOps.below(directory + "/").getRangeEnd())
+                .setResult(Compare.CompareResult.LESS));
+    }
+
+    private void delete(boolean isDirectory) {
+        if (!isDirectory) {
+            txn.addSuccess(StoreOps.delete(path));
+            return;
+        }
+        if (!asked.is("recursive")) {
+            Kind.NOT_EMPTY.when(!tree.isEmpty(path), path);
+            requireNothingNewIn(path);
+        }
+        for (String prefix : List.of(path + "/", Hierarchy.DIRECTORIES + path + "/")) {
+            RangeRequest.Builder all = StoreOps.below(prefix);
+            txn.addSuccessBuilder()
+                    .getRequestDeleteRangeBuilder()
+                    .setKey(all.getKey())
+                    .setRangeEnd(all.getRangeEnd());
+        }
+    }
+
+    /** What has no time to live of its own has that of the nearest directory with one. */
+    private void put(boolean isDirectory, long own) {
+        long inherited = 0;
+        for (String above : Hierarchy.parents(path)) {
+            Optional<KeyValue> directory = tree.get(above + "/");
+            if (directory.isPresent()) {
+                inherited = directory.get().getLease();
+            } else if (tree.get(Hierarchy.DIRECTORIES + above + "/").isEmpty()) {
+                txn.addSuccess(StoreOps.put(Hierarchy.DIRECTORIES + above + "/", ByteString.EMPTY, inherited));
+            }
+        }
+        long lease = own == 0 ? inherited : own;
+        ByteString value = asked.is(REFRESH) && before != null
+                ? before.entry().getValue()
+                : ByteString.copyFromUtf8(isDirectory ? "" : asked.text("value"));
+        String key = isDirectory ? path + "/" : path;
+        txn.addSuccess(StoreOps.put(key, value, lease));
+        written = tree.get(key).orElse(KeyValue.getDefaultInstance()).toBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(value)
+                .setLease(own)
+                .build();
+        if (isDirectory && before != null) {
+            txn.addSuccess(StoreOps.delete(path)).addSuccess(StoreOps.delete(Hierarchy.DIRECTORIES + key));
+            takeAlong(before.entry().getLease(), lease);
+        }
+    }
+
+    private void takeAlong(long from, long to) {
+        Stream.of(path, Hierarchy.DIRECTORIES + path)
+                .flatMap(directory -> tree.inside(directory).stream())
+                .filter(entry -> entry.getLease() == from && from != to)
+                .forEach(entry -> {
+                    txn.addCompare(StoreOps.unchanged(entry.getKey().toStringUtf8(), entry.getModRevision()));
+                    txn.addSuccessBuilder()
+                            .getRequestPutBuilder()
+                            .setKey(entry.getKey())
+                            .setIgnoreValue(true)
+                            .setLease(to);
+                });
+        requireNothingNewIn(path);
+    }
+
+    CompletionStage<WebAnswer> madeAt(long revision, Replica replica) {
+        Outcome outcome = new Outcome(action, revision);
+        if (written == null) {
+            outcome.json.set("node", requireNonNull(before).deletedAt(revision));
+        } else {
+            outcome.with(
+                    "node",
+                    Node.of(written.toBuilder()
+                            .setModRevision(revision)
+                            .setCreateRevision(
+                                    written.getCreateRevision() == 0 ? revision : written.getCreateRevision())
+                            .build()));
+        }
+        return outcome.with("prevNode", before).answer(replica, before == null ? 201 : 200);
+    }
+}

@@ -1,0 +1,109 @@
+package io.fairlead.server.etcd2;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.proto.Member;
+import io.fairlead.server.etcd2.KeysException.Kind;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.web.WebAnswer;
+import io.fairlead.server.web.WebRequest;
+import io.fairlead.server.web.WebRoutes;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** What clients of etcd 2 ask for, below {@code /v2}. */
+public final class KeysRoutes {
+    private static final int ATTEMPTS = 200;
+
+    private final Replica replica;
+
+    /** Routes to the store of {@code replica}. */
+    public KeysRoutes(Replica replica) {
+        this.replica = replica;
+    }
+
+    /** Adds the routes. */
+    public void addTo(WebRoutes routes) {
+        for (String method : List.of("GET", "PUT", "POST", "DELETE")) {
+            routes.add(method, "/v2/keys/{key*}", request -> {
+                long index = replica.revision(); // Clients wait from here for what they have not found.
+                return completedFuture(request)
+                        .thenApply(Asked::of)
+                        .thenCompose(method.equals("GET") ? this::get : this::change)
+                        .exceptionally(failure -> KeysException.answer(failure, index));
+            });
+        }
+        routes.add("GET", "/v2/members", request -> members(request).thenApply(KeysRoutes::listed));
+        routes.add(
+                "GET",
+                "/v2/machines",
+                request -> members(request)
+                        .thenApply(all -> WebAnswer.text(
+                                200,
+                                all.stream()
+                                        .flatMap(member -> member.getClientURLsList().stream())
+                                        .collect(Collectors.joining(", ")))));
+    }
+
+    private CompletionStage<List<Member>> members(WebRequest request) {
+        return replica.members(request.caller(), Freshness.LOCAL);
+    }
+
+    private static WebAnswer listed(List<Member> members) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        for (Member member : members) {
+            json.withArrayProperty("members")
+                    .addObject()
+                    .put("id", Long.toHexString(member.getID()))
+                    .put("name", member.getName())
+                    .putPOJO("peerURLs", member.getPeerURLsList())
+                    .putPOJO("clientURLs", member.getClientURLsList());
+        }
+        return WebAnswer.json(200, json + "\n");
+    }
+
+    private <T> CompletionStage<T> read(Asked asked, Function<Hierarchy, T> read) {
+        return replica.read(
+                asked.caller(),
+                Hierarchy.reading(asked.path()),
+                Freshness.LINEARIZABLE,
+                Length.LONG,
+                store -> read.apply(new Hierarchy(store, store.currentRevision())));
+    }
+
+    private CompletionStage<WebAnswer> get(Asked asked) {
+        Kind.INVALID_FIELD.when(asked.is("stream"), "stream is not served: wait again, with waitIndex");
+        long from = asked.index("waitIndex");
+        CompletionStage<Outcome> outcome = asked.is("wait")
+                ? read(asked, Hierarchy::revision)
+                        .thenCompose(now -> NextEvent.from(from == 0 ? now + 1 : from, asked, replica))
+                : read(asked, tree -> tree.list(asked.path(), asked.is("recursive")));
+        return outcome.thenCompose(found -> found.answer(replica, 200));
+    }
+
+    /** A lease is granted only for what would be done. */
+    private CompletionStage<WebAnswer> change(Asked asked) {
+        if (asked.ttl() == 0) {
+            return change(asked, 0, ATTEMPTS);
+        }
+        return read(asked, tree -> new Change(asked, tree, 0))
+                .thenCompose(possible -> StoreOps.grant(replica, asked.caller(), asked.ttl()))
+                .thenCompose(lease -> change(asked, lease, ATTEMPTS));
+    }
+
+    private CompletionStage<WebAnswer> change(Asked asked, long lease, int attempts) {
+        Kind.INTERNAL.when(attempts == 0, "others change the same keys all the time, try again");
+        return read(asked, tree -> new Change(asked, tree, lease))
+                .thenCompose(change -> StoreOps.transact(replica, asked.caller(), change.txn)
+                        .thenCompose(response -> response.getSucceeded() && !change.isFirstHalf
+                                ? change.madeAt(response.getHeader().getRevision(), replica)
+                                : change(asked, lease, attempts - 1)));
+    }
+}

@@ -1,0 +1,110 @@
+package io.fairlead.server.front;
+
+import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.StartException;
+import io.fairlead.server.tls.TlsPort;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Ports for a protocol that is not HTTP, and one event loop of their own, which may so own all that they serve. */
+public final class SocketPorts implements AutoCloseable {
+    private final boolean hasEpoll = Epoll.isAvailable();
+    private final String option;
+    private final EventLoopGroup group;
+    private final Optional<TlsPort> tls;
+    private final boolean knowsClients;
+
+    /**
+     * None yet.
+     *
+     * @param protocol names the thread, and the option {@code --PROTOCOL-port}
+     * @param tls encrypts those that want it
+     * @param knowsClients whether the certificate of a client says who it is
+     */
+    public SocketPorts(String protocol, Optional<TlsPort> tls, boolean knowsClients) {
+        this.option = "--" + protocol + "-port";
+        this.tls = tls;
+        this.knowsClients = knowsClients;
+        group = new MultiThreadIoEventLoopGroup(
+                1,
+                new DefaultThreadFactory(protocol),
+                hasEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    /** The loop. */
+    public ScheduledExecutorService loop() {
+        return group.next();
+    }
+
+    /** The user that a client's certificate names; empty if none does. */
+    public static String commonName(Channel channel) {
+        return ClientCertificate.commonName(channel);
+    }
+
+    /** Takes connections, each of which {@code serve} gives its handlers; or throws a {@link StartException}. */
+    public void listen(HostPortUrl place, Consumer<Channel> serve) {
+        Optional<SslContext> context = tls.filter(any -> place.isSecure()).map(TlsPort::forClients);
+        bound(
+                place,
+                new ServerBootstrap()
+                        .group(group)
+                        .channel(hasEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                        .childHandler(new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel channel) {
+                                context.ifPresent(own -> channel.pipeline().addLast(own.newHandler(channel.alloc())));
+                                if (!knowsClients) {
+                                    ClientCertificate.ignore(channel);
+                                }
+                                serve.accept(channel);
+                            }
+                        })
+                        .bind(place.host(), place.port()));
+    }
+
+    /** Takes datagrams; or throws a {@link StartException}. */
+    public void receive(HostPortUrl place, ChannelHandler handler) {
+        bound(
+                place,
+                new Bootstrap()
+                        .group(group)
+                        .channel(hasEpoll ? EpollDatagramChannel.class : NioDatagramChannel.class)
+                        .handler(handler)
+                        .bind(place.host(), place.port()));
+    }
+
+    private void bound(HostPortUrl place, ChannelFuture binding) {
+        Throwable cause = binding.awaitUninterruptibly().cause();
+        if (cause != null) {
+            throw new StartException(
+                    "cannot listen on " + place + ": " + cause.getMessage()
+                            + ": stop what uses the port, or choose another with " + option,
+                    cause);
+        }
+    }
+
+    /** Breaks all connections. */
+    @Override
+    public void close() {
+        var unused = group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,112 @@
+package io.fairlead.server.nacos;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.config.ConfigException;
+import io.fairlead.server.registry.InstanceJson;
+import io.fairlead.server.web.Content;
+import io.fairlead.server.web.Form;
+import io.fairlead.server.web.SignIn;
+import io.fairlead.server.web.WebAnswer;
+import io.fairlead.server.web.WebErrors;
+import io.fairlead.server.web.WebHandler;
+import io.fairlead.server.web.WebRequest;
+import io.fairlead.server.web.WebRoutes;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Nacos' manners over HTTP: where routes stand, where clients say who they are, how results and errors look. */
+record Api(WebRoutes routes, SignIn signIn) {
+    static final String ROOT = "/nacos";
+
+    /** Adds a route. Those of the first version are there without {@code /nacos} as well, as gateways mount them. */
+    Api add(String method, String path, Function<Call, CompletionStage<WebAnswer>> handler) {
+        boolean isFirst = path.startsWith("/v1/");
+        WebHandler speaking = request -> completedFuture(request)
+                .thenCompose(this::call)
+                .thenCompose(handler)
+                .exceptionally(failure -> failed(failure, isFirst));
+        routes.add(method, ROOT + path, speaking);
+        if (isFirst) {
+            routes.add(method, path, speaking);
+        }
+        return this;
+    }
+
+    /** Adds routes with one result: as it is in the first version of the API, wrapped in the later ones. */
+    Api result(String method, Function<Call, CompletionStage<?>> handler, String... paths) {
+        for (String path : paths) {
+            add(
+                    method,
+                    path,
+                    call -> handler.apply(call).thenApply(result -> {
+                        if (!path.startsWith("/v1/")) {
+                            return json(wrapped(0, "success", result));
+                        }
+                        return result instanceof String text ? WebAnswer.text(200, text) : json(result);
+                    }));
+        }
+        return this;
+    }
+
+    static ObjectNode object() {
+        return InstanceJson.MAPPER.createObjectNode();
+    }
+
+    static ObjectNode wrapped(int code, String message, @Nullable Object data) {
+        return object().put("code", code).put("message", message).putPOJO("data", data);
+    }
+
+    static WebAnswer json(Object json) {
+        return WebAnswer.of(200, WebAnswer.JSON + ";charset=UTF-8", Content.of(json.toString()));
+    }
+
+    private CompletionStage<Call> call(WebRequest request) {
+        Call call = new Call(new Form(request), request.headers(), request.caller());
+        String token = call.header("accessToken");
+        boolean hasPassword = token.isEmpty()
+                && call.form().get("username") != null
+                && !request.path().endsWith("/login");
+        return (hasPassword ? signIn.token(call.caller(), password(call)) : completedFuture(token))
+                .thenApply(shown -> new Call(call.form(), call.headers(), SignedIn.of(call.caller(), shown)));
+    }
+
+    static String password(Call call) {
+        return SignIn.basic(
+                call.text("username") + ":" + requireNonNullElse(call.form().get("password"), ""));
+    }
+
+    /** HTTP's status for a failure, which is the error code over gRPC as well. Clients sign in anew behind a 403. */
+    static int statusOf(Throwable cause) {
+        if (cause instanceof ConfigException known) {
+            return switch (known.reason()) {
+                case INVALID -> 400;
+                case NOT_FOUND -> 404;
+                case CONFLICT -> 409;
+            };
+        }
+        int status = cause instanceof IllegalArgumentException
+                ? 400
+                : WebErrors.of(cause).status();
+        return status == 401 ? 403 : status;
+    }
+
+    static WebAnswer failed(Throwable failure, boolean isPlain) {
+        Throwable cause = WebErrors.cause(failure);
+        int status = statusOf(cause);
+        String message = String.valueOf(cause.getMessage());
+        int code = switch (status) {
+            case 400 -> 10000;
+            case 403 -> 10001;
+            case 404 -> 20004;
+            case 409 -> 20005;
+            default -> 30000;
+        };
+        return isPlain
+                ? WebAnswer.text(status, message)
+                : WebAnswer.json(status, wrapped(code, message, null).toString());
+    }
+}

@@ -1,0 +1,100 @@
+package io.fairlead.server.nacos;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.config.DocumentId;
+import io.fairlead.server.registry.InstanceJson;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.web.Fields;
+import io.fairlead.server.web.Form;
+import io.fairlead.server.web.WebException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+
+/** A request over HTTP. Its parameters stand in the query or in a form, whatever its method is. */
+record Call(Form form, Fields headers, Caller caller) {
+    /** The first of some parameters that is given: versions of the API have their own names. Empty if none is. */
+    String text(String... names) {
+        return Arrays.stream(names)
+                .flatMap(name -> form.find(name).stream())
+                .findFirst()
+                .orElse("");
+    }
+
+    String required(String name) {
+        return form.find(name).orElseThrow(() -> new WebException(400, "Param '" + name + "' is required."));
+    }
+
+    String header(String name) {
+        return headers.find(name).orElseGet(() -> text(name));
+    }
+
+    boolean is(String name) {
+        return Boolean.parseBoolean(text(name));
+    }
+
+    double decimal(String name) {
+        try {
+            return Double.parseDouble(required(name));
+        } catch (NumberFormatException e) {
+            throw new WebException(400, "Param '" + name + "' is no number: " + text(name));
+        }
+    }
+
+    /** An object in JSON, or as {@code a=1,b=2}. */
+    ObjectNode object(String name) {
+        String text = text(name);
+        if (text.startsWith("{")) {
+            try {
+                return (ObjectNode) InstanceJson.MAPPER.readTree(text);
+            } catch (JsonProcessingException e) {
+                throw new WebException(400, "Param '" + name + "' is no JSON: " + e.getOriginalMessage());
+            }
+        }
+        ObjectNode json = InstanceJson.MAPPER.createObjectNode();
+        for (String pair : text.isEmpty() || text.equals("null") ? new String[0] : text.split(",", -1)) {
+            String[] parts = pair.split("=", 2);
+            if (parts.length != 2) {
+                throw new WebException(400, "Param '" + name + "' is neither JSON nor a=1,b=2: " + text);
+            }
+            json.put(parts[0], parts[1]);
+        }
+        return json;
+    }
+
+    String namespace() {
+        return ServiceName.namespace(text("namespaceId", "tenant", "namespace"));
+    }
+
+    ServiceName service() {
+        return ServiceName.of(namespace(), text("groupName"), required("serviceName"));
+    }
+
+    DocumentId document() {
+        return new DataId(namespace(), text("group", "groupName"), required("dataId")).id();
+    }
+
+    Reader reader() {
+        String claimed = headers.find("X-Forwarded-For")
+                .or(() -> headers.find("X-Real-IP"))
+                .orElse("");
+        return new Reader(
+                caller, claimed.split(",", 2)[0].strip(), form.find("tag").orElseGet(() -> header("Vipserver-Tag")));
+    }
+
+    long pageNumber() {
+        return Math.max(1, form.number("pageNo", 1, 0, Integer.MAX_VALUE));
+    }
+
+    long pageSize() {
+        return form.number("pageSize", 100, 1, Integer.MAX_VALUE);
+    }
+
+    <T> List<T> page(Collection<T> all) {
+        return all.stream()
+                .skip((pageNumber() - 1) * pageSize())
+                .limit(pageSize())
+                .toList();
+    }
+}

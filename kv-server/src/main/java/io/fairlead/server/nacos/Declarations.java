@@ -1,0 +1,114 @@
+package io.fairlead.server.nacos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.kv.watch.WatchEvents;
+import io.fairlead.kv.watch.WatchSpec;
+import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.server.registry.InstanceJson;
+import io.fairlead.server.registry.ServiceKey;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** What Nacos' users say about services and namespaces, which here need no more than something in them to be there. */
+final class Declarations {
+    private static final String SERVICES = "@sys/nacos/services/";
+    static final String NAMESPACES = "@sys/nacos/namespaces/";
+
+    private final Replica replica;
+
+    Declarations(Replica replica) {
+        this.replica = replica;
+    }
+
+    static String ofGroup(String namespace, String group) {
+        return SERVICES + URLEncoder.encode(namespace, UTF_8) + "/" + URLEncoder.encode(group, UTF_8) + "/";
+    }
+
+    static String of(ServiceKey service) {
+        return ofGroup(service.namespace(), service.group()) + service.service();
+    }
+
+    CompletionStage<TxnResponse> put(Caller caller, String key, JsonNode json) {
+        return StoreOps.transact(
+                replica,
+                caller,
+                TxnRequest.newBuilder().addSuccess(StoreOps.put(key, ByteString.copyFromUtf8(json.toString()), 0)));
+    }
+
+    CompletionStage<TxnResponse> remove(Caller caller, String key) {
+        return StoreOps.transact(replica, caller, TxnRequest.newBuilder().addSuccess(StoreOps.delete(key)));
+    }
+
+    /** For who has been let read the service, and as new as that was; empty if nothing was said. */
+    CompletionStage<ObjectNode> about(ServiceKey service) {
+        return read(StoreOps.key(of(service)), Length.SHORT)
+                .thenApply(found -> found.isEmpty() ? InstanceJson.MAPPER.createObjectNode() : found.get(0));
+    }
+
+    CompletionStage<Double> threshold(ServiceKey service) {
+        return about(service).thenApply(json -> json.path("protectThreshold").asDouble(0));
+    }
+
+    CompletionStage<List<ObjectNode>> below(String prefix) {
+        return read(StoreOps.below(prefix), Length.LONG);
+    }
+
+    private CompletionStage<List<ObjectNode>> read(RangeRequest.Builder range, Length length) {
+        return replica.read(
+                Caller.SERVER,
+                Need.NOTHING,
+                Freshness.LOCAL,
+                length,
+                store -> StoreOps.read(store, range).getKvsList().stream()
+                        .flatMap(Declarations::parsed)
+                        .toList());
+    }
+
+    private static Stream<ObjectNode> parsed(KeyValue entry) {
+        try {
+            return InstanceJson.MAPPER.readTree(entry.getValue().newInput()) instanceof ObjectNode json
+                    ? Stream.of(json)
+                    : Stream.empty();
+        } catch (IOException e) {
+            return Stream.empty(); // somebody else's key
+        }
+    }
+
+    /** Runs an action whenever something may have been said about a service. */
+    void onChange(Runnable action) {
+        WatchSpec all = WatchSpec.of(StoreOps.range(SERVICES), 0);
+        CompletableFuture<WatchStream> stream = new CompletableFuture<>();
+        stream.complete(replica.watch(Caller.SERVER, new ChangeListener() {
+            @Override
+            public void changed(long watchId, WatchEvents events) {
+                action.run();
+            }
+
+            @Override
+            public void compacted(long watchId, long compactedRevision) {
+                stream.join().create(all);
+                action.run();
+            }
+        }));
+        stream.join().create(all);
+    }
+}

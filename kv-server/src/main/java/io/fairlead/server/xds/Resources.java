@@ -1,0 +1,189 @@
+package io.fairlead.server.xds;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.UInt32Value;
+import io.fairlead.server.registry.Directory;
+import io.fairlead.server.registry.DomainNames;
+import io.fairlead.server.registry.Instance;
+import io.fairlead.server.registry.Registered;
+import io.fairlead.server.registry.Service;
+import io.fairlead.server.registry.ServiceKey;
+import io.fairlead.server.registry.Status;
+import io.fairlead.server.registry.Weights;
+import io.fairlead.server.xds.proto.Xds;
+import io.fairlead.server.xds.proto.Xds.LbEndpoint.HealthStatus;
+import io.netty.util.NetUtil;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The registry at one revision, as xDS has it. What many ask for is made once, and again only when its service has changed. */
+final class Resources {
+    private static final String ENVOY = "type.googleapis.com/envoy.";
+    static final String LISTENER = ENVOY + "config.listener.v3.Listener";
+    static final String CLUSTER = ENVOY + "config.cluster.v3.Cluster";
+    static final String ENDPOINTS = ENVOY + "config.endpoint.v3.ClusterLoadAssignment";
+
+    /** All weights together have to fit 32 bits. */
+    private static final int MAX_WEIGHT = 10_000;
+
+    private static final int MAX_KEPT = 100_000;
+
+    private final DomainNames names;
+    private final Map<List<String>, Xds.Resource> made = new HashMap<>();
+
+    Resources(Directory directory, @Nullable Resources before) {
+        names = new DomainNames(directory);
+        if (before != null) {
+            before.made.forEach((key, resource) -> {
+                Service service = find(key.get(1));
+                if (service != null && service == before.find(key.get(1))) {
+                    made.put(key, resource);
+                }
+            });
+        }
+    }
+
+    Directory directory() {
+        return names.directory();
+    }
+
+    /** What is meant by "all". Envoy takes no listener that is made for gRPC, so those are there by name only. */
+    List<String> all(String type) {
+        return !type.equals(CLUSTER)
+                ? List.of()
+                : directory().services().stream()
+                        .map(Service::key)
+                        .map(key -> key.equals(ServiceKey.of(key.service())) ? key.service() : DomainNames.of(key))
+                        .toList();
+    }
+
+    private @Nullable Service find(String name) {
+        Service usual = directory().find(ServiceKey.of(name));
+        return usual == null ? names.find(name) : usual;
+    }
+
+    /** Every name has one: a service that is not there yet is one without endpoints. */
+    Xds.Resource get(String type, String name) {
+        if (made.size() >= MAX_KEPT) {
+            made.clear();
+        }
+        return made.computeIfAbsent(List.of(type, name), key -> {
+            Any content = any(
+                    type,
+                    type.equals(LISTENER) ? listener(name) : type.equals(CLUSTER) ? cluster(name) : endpoints(name));
+            // By its content, so that it means the same at the next member.
+            String version = UUID.nameUUIDFromBytes(content.toByteArray()).toString();
+            return Xds.Resource.newBuilder()
+                    .setName(name)
+                    .setVersion(version)
+                    .setResource(content)
+                    .build();
+        });
+    }
+
+    private static Any any(String type, MessageLite message) {
+        return Any.newBuilder()
+                .setTypeUrl(type)
+                .setValue(message.toByteString())
+                .build();
+    }
+
+    private static Xds.Listener listener(String name) {
+        Xds.HttpConnectionManager.Builder manager = Xds.HttpConnectionManager.newBuilder();
+        var route = manager.getRouteConfigBuilder()
+                .setName(name)
+                .addVirtualHostsBuilder()
+                .setName(name)
+                .addDomains("*")
+                .addRoutesBuilder();
+        route.getMatchBuilder().setPrefix("/");
+        route.getRouteBuilder().setCluster(name);
+        manager.addHttpFiltersBuilder()
+                .setName("router")
+                .getTypedConfigBuilder()
+                .setTypeUrl(ENVOY + "extensions.filters.http.router.v3.Router");
+        Xds.Listener.Builder listener = Xds.Listener.newBuilder().setName(name);
+        listener.getApiListenerBuilder()
+                .setApiListener(any(
+                        ENVOY + "extensions.filters.network.http_connection_manager.v3.HttpConnectionManager",
+                        manager.build()));
+        return listener.build();
+    }
+
+    private static Xds.Cluster cluster(String name) {
+        Xds.Cluster.Builder cluster = Xds.Cluster.newBuilder().setName(name).setType(Xds.Cluster.DiscoveryType.EDS);
+        cluster.getEdsClusterConfigBuilder()
+                .getEdsConfigBuilder()
+                .setResourceApiVersion(Xds.Cluster.ApiVersion.V3)
+                .setAds(com.google.protobuf.Empty.getDefaultInstance());
+        return cluster.build();
+    }
+
+    private Xds.ClusterLoadAssignment endpoints(String name) {
+        Collection<Instance> instances = addressed(find(name));
+        ToIntFunction<Instance> weight = Weights.whole(instances, MAX_WEIGHT);
+        Xds.ClusterLoadAssignment.Builder assignment =
+                Xds.ClusterLoadAssignment.newBuilder().setClusterName(name);
+        instances.stream()
+                .collect(Collectors.groupingBy(Instance::zone, TreeMap::new, Collectors.toList()))
+                .forEach((zone, there) -> {
+                    Xds.LocalityLbEndpoints.Builder locality = assignment.addEndpointsBuilder();
+                    locality.getLocalityBuilder().setZone(zone);
+                    locality.setLoadBalancingWeight(UInt32Value.of(Math.max(
+                            1,
+                            there.stream()
+                                    .filter(Instance::isAvailable)
+                                    .mapToInt(weight)
+                                    .sum())));
+                    for (Instance instance : there) {
+                        locality.addLbEndpointsBuilder()
+                                .setHealthStatus(health(instance))
+                                .setLoadBalancingWeight(UInt32Value.of(weight.applyAsInt(instance)))
+                                .getEndpointBuilder()
+                                .getAddressBuilder()
+                                .getSocketAddressBuilder()
+                                .setAddress(requireNonNull(address(instance)))
+                                .setPortValue(instance.anyPort());
+                    }
+                });
+        return assignment.build();
+    }
+
+    /** Clients reject all endpoints for one that has a name in place of an address, or is there twice. */
+    private static Collection<Instance> addressed(@Nullable Service service) {
+        Map<String, Instance> byAddress = new LinkedHashMap<>();
+        for (Registered registered : service == null ? List.<Registered>of() : service.instances()) {
+            Instance instance = registered.instance();
+            String address = address(instance);
+            if (address != null && instance.effectiveStatus() != Status.STARTING) {
+                byAddress.merge(
+                        address + " " + instance.anyPort(), instance, (one, other) -> one.isAvailable() ? one : other);
+            }
+        }
+        return byAddress.values();
+    }
+
+    private static @Nullable String address(Instance instance) {
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(instance.host());
+        return bytes == null ? null : NetUtil.bytesToIpAddress(bytes);
+    }
+
+    private static HealthStatus health(Instance instance) {
+        return switch (instance.effectiveStatus()) {
+            case UP -> instance.weight() > 0 ? HealthStatus.HEALTHY : HealthStatus.DRAINING;
+            case DRAINING, OUT_OF_SERVICE -> HealthStatus.DRAINING;
+            case DOWN, STARTING, UNKNOWN -> HealthStatus.UNHEALTHY;
+        };
+    }
+}

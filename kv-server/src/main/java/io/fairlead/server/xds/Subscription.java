@@ -1,0 +1,107 @@
+package io.fairlead.server.xds;
+
+import com.google.protobuf.MessageLite;
+import io.fairlead.server.xds.proto.Xds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What one client wants of one type, and which versions it was sent. What it has rejected counts as sent: it would reject it again. */
+final class Subscription {
+    private static final String ALL = "*";
+
+    private final String type;
+    private final Set<String> names = new TreeSet<>();
+    private Map<String, String> sent = new HashMap<>();
+    private boolean hasNamedAny;
+    private boolean isOwed = true;
+    private boolean isDelta;
+    private long nonce;
+
+    Subscription(String type) {
+        this.type = type;
+    }
+
+    int size() {
+        return names.size();
+    }
+
+    /** State of the world: each request has all names, an acknowledgement the same as before. */
+    void want(Xds.DiscoveryRequest request) {
+        names.clear();
+        names.addAll(request.getResourceNamesList());
+        hasNamedAny |= !names.isEmpty();
+        if (!wantsAll()) {
+            sent.keySet().retainAll(names);
+        }
+    }
+
+    void want(Xds.DeltaDiscoveryRequest request) {
+        for (String name : request.getResourceNamesUnsubscribeList()) {
+            names.remove(name);
+            sent.remove(name);
+            hasNamedAny = true;
+        }
+        if (isDelta && wantsAll()) {
+            names.add(ALL);
+        }
+        for (String name : request.getResourceNamesSubscribeList()) {
+            names.add(name);
+            sent.remove(name);
+            hasNamedAny = true;
+        }
+        if (!isDelta) {
+            sent.putAll(request.getInitialResourceVersionsMap());
+        }
+        isDelta = true;
+    }
+
+    private boolean wantsAll() {
+        return !hasNamedAny || names.contains(ALL);
+    }
+
+    /** What the client does not know yet, if there is anything. */
+    Optional<MessageLite> news(Resources resources) {
+        List<Xds.Resource> wanted = Stream.concat(
+                        names.stream().filter(name -> !name.equals(ALL)),
+                        wantsAll() ? resources.all(type).stream() : Stream.empty())
+                .distinct()
+                .map(name -> resources.get(type, name))
+                .toList();
+        Map<String, String> before = sent;
+        sent = wanted.stream()
+                .collect(Collectors.toMap(
+                        Xds.Resource::getName, Xds.Resource::getVersion, (one, same) -> one, HashMap::new));
+        if (!isOwed && sent.equals(before)) {
+            return Optional.empty();
+        }
+        isOwed = false;
+        String version = Long.toString(resources.directory().revision());
+        List<Xds.Resource> changed = wanted.stream()
+                .filter(one -> !one.getVersion().equals(before.get(one.getName())))
+                .toList();
+        if (isDelta) {
+            before.keySet().removeAll(sent.keySet());
+            return Optional.of(Xds.DeltaDiscoveryResponse.newBuilder()
+                    .setTypeUrl(type)
+                    .setSystemVersionInfo(version)
+                    .setNonce(Long.toString(++nonce))
+                    .addAllResources(changed)
+                    .addAllRemovedResources(before.keySet())
+                    .build());
+        }
+        // A listener or cluster that is left out is deleted; endpoints that are left out stay.
+        return Optional.of(Xds.DiscoveryResponse.newBuilder()
+                .setTypeUrl(type)
+                .setVersionInfo(version)
+                .setNonce(Long.toString(++nonce))
+                .addAllResources((type.equals(Resources.ENDPOINTS) ? changed : wanted)
+                        .stream().map(Xds.Resource::getResource).toList())
+                .build());
+    }
+}

@@ -1,0 +1,316 @@
+package io.fairlead.server.zookeeper;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TreeWriteResult;
+import io.fairlead.kv.tree.TreeException.Reason;
+import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.zookeeper.Sessions.Session;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client's requests, answered in their order. One thing at a time waits for the cluster; writes that follow each other are one
+ * thing. Whatever has no certain outcome ends the connection, which is how ZooKeeper says so.
+ */
+final class Connection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final int MAX_QUEUED = 2_000;
+    private static final int MAX_QUEUED_BYTES = 2 << 20;
+    private static final int BATCH_BYTES = 128 << 10;
+    private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Ensemble ensemble;
+    private final Channel channel;
+    private final Credentials who;
+    private final Replies replies;
+    private final Reads reads;
+    private final Runnable evict = this::close;
+    private final long openedAt = System.nanoTime();
+    private final Queue<ByteBuf> queued = new ArrayDeque<>();
+    private Session session = Session.EXPIRED;
+    private @Nullable Liveness liveness;
+    private int queuedBytes;
+    private long received;
+    private boolean isWaiting;
+    private boolean isServing;
+    private boolean isLeaving;
+
+    Connection(Ensemble ensemble, Channel channel) {
+        this.ensemble = ensemble;
+        this.channel = channel;
+        who = new Credentials(ensemble.replica(), ensemble.signIn(), channel);
+        replies = new Replies(channel, ensemble.traffic());
+        reads = new Reads(ensemble.mirror(), ensemble.watches(), who, replies);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+        byte[] bytes = (byte[]) frame;
+        queued.add(Unpooled.wrappedBuffer(bytes));
+        queuedBytes += bytes.length;
+        received++;
+        ensemble.traffic().received++;
+        if (liveness != null) {
+            liveness.heard();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        tick();
+        serve();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        ensemble.loop().execute(this::serve);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        fail(cause);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        ensemble.watches().removeAll(reads);
+        if (ensemble.onSessionChange().remove(TreePaths.session(session.id()), evict)
+                && liveness != null
+                && liveness.isOwed()) {
+            var unused = ensemble.sessions().renew(session.id());
+        }
+    }
+
+    void tick() {
+        long now = System.nanoTime();
+        Liveness known = liveness;
+        if (known == null ? now - openedAt > HANDSHAKE_NANOS : known.isStuck(now)) {
+            close();
+        } else if (known != null && known.beginsRenewal(now)) {
+            who.staySignedIn();
+            var unused = ensemble.sessions()
+                    .renew(session.id())
+                    .whenCompleteAsync(
+                            (lives, failure) -> {
+                                if (failure == null && lives) {
+                                    known.confirmed();
+                                    serve();
+                                } else if (!isLeaving) {
+                                    close();
+                                }
+                            },
+                            ensemble.loop());
+        }
+    }
+
+    private void serve() {
+        if (isServing) {
+            return;
+        }
+        isServing = true;
+        try {
+            while (!isWaiting && !queued.isEmpty() && channel.isOpen() && channel.isWritable()) {
+                if (liveness == null) {
+                    connect(take());
+                } else if (liveness.mayAnswer(System.nanoTime())) {
+                    next();
+                } else {
+                    liveness.heard();
+                    break;
+                }
+            }
+            channel.config().setAutoRead(queued.size() < MAX_QUEUED && queuedBytes < MAX_QUEUED_BYTES);
+        } catch (RuntimeException e) {
+            fail(e);
+        } finally {
+            isServing = false;
+        }
+    }
+
+    private ByteBuf take() {
+        ByteBuf frame = queued.remove();
+        queuedBytes -= frame.readableBytes();
+        return frame;
+    }
+
+    /** Nothing else is served until a stage is complete. */
+    private <T> void await(CompletionStage<T> stage, Consumer<T> then) {
+        isWaiting = true;
+        long began = System.nanoTime();
+        var unused = stage.thenAcceptAsync(
+                        result -> {
+                            ensemble.traffic().waits.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+                            if (channel.isOpen()) {
+                                then.accept(result);
+                                isWaiting = false;
+                                serve();
+                            }
+                        },
+                        ensemble.loop())
+                .exceptionallyAsync(
+                        failure -> {
+                            fail(failure);
+                            return null;
+                        },
+                        ensemble.loop());
+    }
+
+    private void connect(ByteBuf in) {
+        long seen = in.skipBytes(Integer.BYTES).readLong();
+        int timeout = in.readInt();
+        long id = in.readLong();
+        ByteString password = requireNonNullElse(Jute.readBuffer(in), ByteString.EMPTY);
+        boolean knowsReadOnly = in.isReadable();
+        long askedAt = System.nanoTime();
+        if (!ensemble.replica().standing().hasLeader()) {
+            close();
+            return;
+        }
+        await(
+                id == 0
+                        ? ensemble.sessions().create(timeout)
+                        : ensemble.sessions().resume(id, password),
+                given -> {
+                    boolean lives = given.id() != 0;
+                    if (lives
+                            && (seen > ensemble.mirror().zxid()
+                                    || ensemble.mirror().tree().attachment(given.id()) != given.attachment())) {
+                        close();
+                        return;
+                    }
+                    replies.frame(out -> out.writeInt(0)
+                            .writeInt(given.timeoutMillis())
+                            .writeLong(given.id())
+                            .writeInt(given.password().size())
+                            .writeBytes(given.password().toByteArray())
+                            .writeZero(knowsReadOnly ? 1 : 0));
+                    if (!lives) {
+                        close();
+                        return;
+                    }
+                    session = given;
+                    liveness = new Liveness(given.timeoutMillis(), askedAt);
+                    ensemble.onSessionChange().put(TreePaths.session(given.id()), evict);
+                });
+    }
+
+    private boolean isWriteNext() {
+        return !queued.isEmpty() && OpCode.isWrite(queued.element().getInt(Integer.BYTES));
+    }
+
+    private void next() {
+        if (isWriteNext()) {
+            write();
+            return;
+        }
+        ByteBuf in = take();
+        int xid = in.readInt();
+        int code = in.readInt();
+        switch (code) {
+            case OpCode.SYNC ->
+                await(
+                        ensemble.mirror().sync(Caller.SERVER, Need.NOTHING),
+                        zxid -> replies.reply(xid, zxid, out -> Jute.writeString(out, Jute.readString(in))));
+            case OpCode.AUTH ->
+                await(
+                        who.add(
+                                Jute.readString(in.skipBytes(Integer.BYTES)),
+                                requireNonNullElse(Jute.readBuffer(in), ByteString.EMPTY)),
+                        isKnown -> {
+                            replies.reply(xid, 0, out -> Reason.AUTH_FAILED.unless(isKnown));
+                            if (!isKnown) {
+                                close();
+                            }
+                        });
+            case OpCode.CLOSE_SESSION -> {
+                isLeaving = true;
+                ensemble.onSessionChange().remove(TreePaths.session(session.id()), evict);
+                await(ensemble.sessions().close(session.id()), zxid -> {
+                    replies.reply(xid, zxid, out -> {});
+                    close();
+                });
+            }
+            default -> reads.answer(xid, code, in, session.id());
+        }
+    }
+
+    /** The store takes or refuses a command whole: a write that its user may not make goes alone. */
+    private void write() {
+        List<Write> batch = new ArrayList<>();
+        TreeRequest.Builder request = TreeRequest.newBuilder()
+                .setSession(session.id())
+                .setAttachment(session.attachment())
+                .addAllIdentities(who.identities());
+        for (int bytes = 0; bytes < BATCH_BYTES && isWriteNext(); ) {
+            Write write = Write.read(queued.element().duplicate(), session.id());
+            boolean isAllowed = who.mayWrite(write.write());
+            if (!isAllowed && !batch.isEmpty()) {
+                break;
+            }
+            bytes += take().readableBytes() + (isAllowed ? 0 : BATCH_BYTES);
+            batch.add(write);
+            request.addWrites(write.write());
+        }
+        long before = ensemble.mirror().zxid();
+        await(
+                ensemble.mirror()
+                        .write(who, request)
+                        .exceptionally(failure -> Collections.nCopies(
+                                batch.size(),
+                                TreeWriteResult.newBuilder()
+                                        .setRevision(before)
+                                        .setError(Credentials.refusal(failure).code())
+                                        .build())),
+                results -> {
+                    for (int i = 0; i < batch.size(); i++) {
+                        Write write = batch.get(i);
+                        TreeWriteResult result = results.get(i);
+                        replies.reply(write.xid(), result.getRevision(), out -> write.answer(result, out));
+                    }
+                });
+    }
+
+    private void fail(Throwable cause) {
+        LOG.debug("the connection of a ZooKeeper client ends: client={}", who.address(), cause);
+        close();
+    }
+
+    void close() {
+        replies.close();
+    }
+
+    boolean maySeeAll() {
+        return who.mayRead(KeyRange.all());
+    }
+
+    int outstanding() {
+        return queued.size() + (isWaiting ? 1 : 0);
+    }
+
+    /** As {@code stat} lists it. */
+    @Override
+    public String toString() {
+        return " /" + who.address() + "[1](queued=" + outstanding() + ",recved=" + received + ",sent="
+                + (received - outstanding()) + ")";
+    }
+}

@@ -1,0 +1,176 @@
+package io.fairlead.server.zookeeper;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.TreeWrite;
+import io.fairlead.kv.proto.ZnodeAcl;
+import io.fairlead.kv.tree.Acls;
+import io.fairlead.kv.tree.TreeException;
+import io.fairlead.kv.tree.TreeException.Reason;
+import io.fairlead.kv.tree.TreeWrites;
+import io.fairlead.server.auth.DeniedException;
+import io.fairlead.server.front.SocketPorts;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.web.SignIn;
+import io.fairlead.server.web.WebErrors;
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Who a connection is: to access lists its address and its digests, to the store the user whose name and password one of those has.
+ *
+ * <p><b>Threads:</b> the door's loop; {@link Caller}'s methods any.
+ */
+final class Credentials implements Caller {
+    private static final int MAX_IDENTITIES = 32;
+    private static final int MAX_SECRET_BYTES = 2048;
+
+    private final Replica replica;
+    private final SignIn signIn;
+    private final Channel channel;
+    private final String address;
+    private final List<ZnodeAcl> identities = new ArrayList<>();
+    private volatile String password = "";
+    private volatile String token = "";
+
+    Credentials(Replica replica, SignIn signIn, Channel channel) {
+        this.replica = replica;
+        this.signIn = signIn;
+        this.channel = channel;
+        InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
+        address = NetUtil.toSocketAddressString(remote);
+        identities.add(Acls.identity("ip", remote.getAddress().getHostAddress()));
+    }
+
+    static String digest(String algorithm, ByteString secret) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance(algorithm).digest(secret.toByteArray()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has " + algorithm, e);
+        }
+    }
+
+    /** Answers whether the scheme is known. A wrong password is no error to ZooKeeper: it is somebody whom no list names. */
+    CompletionStage<Boolean> add(String scheme, ByteString secret) {
+        if (!scheme.equals("digest") || secret.size() > MAX_SECRET_BYTES || identities.size() == MAX_IDENTITIES) {
+            return completedFuture(scheme.equals("ip"));
+        }
+        String[] parts = secret.toStringUtf8().split(":", 2);
+        ZnodeAcl identity = Acls.identity(scheme, parts[0] + ":" + digest("SHA-1", secret));
+        if (!identities.contains(identity)) {
+            identities.add(identity);
+        }
+        return parts.length < 2 ? completedFuture(true) : signIn(SignIn.basic(secret.toStringUtf8()));
+    }
+
+    private CompletionStage<Boolean> signIn(String tried) {
+        return signIn.token(this, tried)
+                .thenApply(given -> {
+                    password = tried;
+                    token = given;
+                    return true;
+                })
+                .exceptionallyCompose(failure -> {
+                    if (!(WebErrors.cause(failure) instanceof DeniedException)) {
+                        return failedFuture(failure);
+                    }
+                    if (tried.equals(password)) {
+                        password = "";
+                        token = "";
+                    }
+                    return completedFuture(true);
+                });
+    }
+
+    /** A session outlives any token. */
+    void staySignedIn() {
+        if (!password.isEmpty()) {
+            var unused = signIn(password);
+        }
+    }
+
+    List<ZnodeAcl> identities() {
+        String user = replica.user(this);
+        return user.isEmpty()
+                ? identities
+                : Stream.concat(identities.stream(), Stream.of(Acls.identity("user", user)))
+                        .toList();
+    }
+
+    boolean mayRead(KeyRange range) {
+        return replica.allows(this, Need.reading(range));
+    }
+
+    boolean mayWrite(TreeWrite write) {
+        return replica.allows(this, TreeWrites.need(List.of(write)));
+    }
+
+    /** Has a read counted and written down, or refuses it. */
+    void requireReading(KeyRange range) {
+        try {
+            Reason.NO_AUTH.unless(replica.read(this, Need.reading(range), Freshness.LOCAL, Length.SHORT, store -> true)
+                    .toCompletableFuture()
+                    .getNow(false));
+        } catch (CompletionException e) {
+            throw new TreeException(refusal(e));
+        }
+    }
+
+    /** What a client is told of a refusal by the store. All else is thrown on, and ends its connection: it may have had an effect. */
+    static Reason refusal(Throwable failure) {
+        Throwable cause = WebErrors.cause(failure);
+        return switch (WebErrors.of(cause).status()) {
+            case 401, 403 -> Reason.NO_AUTH;
+            case 413 -> Reason.BAD_ARGUMENTS;
+            case 429, 507 -> Reason.QUOTA_EXCEEDED;
+            default -> throw new CompletionException(cause);
+        };
+    }
+
+    @Override
+    public String token() {
+        return token;
+    }
+
+    @Override
+    public String commonName() {
+        return SocketPorts.commonName(channel);
+    }
+
+    @Override
+    public String call() {
+        return "zookeeper";
+    }
+
+    @Override
+    public String address() {
+        return address;
+    }
+
+    @Override
+    public boolean hasGivenUp() {
+        return !channel.isOpen();
+    }
+
+    @Override
+    public void whenGivenUp(Runnable action) {
+        // Nothing that is asked for here waits for long.
+    }
+}

@@ -1,0 +1,83 @@
+package io.fairlead.server.zookeeper;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.stream.Collectors;
+
+/** What monitors ask. They show no credentials, so no path or session is told, and where users are asked for, no client. */
+record FourLetterWords(Ensemble ensemble, Collection<Connection> connections, int port) {
+    /** The release whose protocol is spoken, in the form that all parsers take. */
+    private static final String VERSION = "3.9.6-fairlead, built on 11/01/2026 00:00 GMT";
+
+    /** Nothing for an unknown word. */
+    String answer(String word, boolean namesClients) {
+        if (!ensemble.replica().standing().hasLeader() && word.matches("srvr|stat|mntr|isro")) {
+            return word.equals("isro") ? "null" : "This ZooKeeper instance is not currently serving requests\n";
+        }
+        String clients =
+                namesClients ? connections.stream().map(one -> one + "\n").collect(Collectors.joining()) : "";
+        return switch (word) {
+            case "ruok" -> "imok";
+            case "isro" -> "rw";
+            case "srvr" -> summary("");
+            case "stat" -> summary("Clients:\n" + clients + "\n");
+            case "cons" -> clients + "\n";
+            case "mntr" -> figures();
+            case "wchs" -> ensemble.watches().summary();
+            case "envi" -> "Environment:\nzookeeper.version=" + VERSION + "\njava.version=" + Runtime.version() + "\n";
+            case "conf" ->
+                "clientPort=" + port + "\ntickTime=2000\nmaxClientCnxns=0\nminSessionTimeout="
+                        + Sessions.MIN_TIMEOUT_MILLIS + "\nmaxSessionTimeout=" + Sessions.MAX_TIMEOUT_MILLIS
+                        + "\nserverId=" + ensemble.replica().memberId() + "\n";
+            case "dump", "wchc", "wchp", "dirs", "crst", "srst", "gtmk", "stmk", "hash" ->
+                word + " is not executed because it is not in the whitelist.\n";
+            default -> "";
+        };
+    }
+
+    private String mode() {
+        return ensemble.replica().standing().leader() == ensemble.replica().memberId() ? "leader" : "follower";
+    }
+
+    private int outstanding() {
+        return connections.stream().mapToInt(Connection::outstanding).sum();
+    }
+
+    private List<Long> latency() {
+        LongSummaryStatistics waits = ensemble.traffic().waits;
+        return waits.getCount() == 0
+                ? List.of(0L, 0L, 0L)
+                : List.of(waits.getMin(), Math.round(waits.getAverage()), waits.getMax());
+    }
+
+    private String summary(String clients) {
+        return "Zookeeper version: " + VERSION + "\n" + clients
+                + "Latency min/avg/max: "
+                + latency().stream().map(String::valueOf).collect(Collectors.joining("/"))
+                + "\nReceived: " + ensemble.traffic().received
+                + "\nSent: " + ensemble.traffic().sent
+                + "\nConnections: " + connections.size()
+                + "\nOutstanding: " + outstanding()
+                + "\nZxid: 0x" + Long.toHexString(ensemble.mirror().zxid())
+                + "\nMode: " + mode()
+                + "\nNode count: " + ensemble.mirror().tree().size() + "\n";
+    }
+
+    private String figures() {
+        Tree tree = ensemble.mirror().tree();
+        return "zk_version\t" + VERSION
+                + "\nzk_server_state\t" + mode()
+                + "\nzk_min_latency\t" + latency().get(0)
+                + "\nzk_avg_latency\t" + latency().get(1)
+                + "\nzk_max_latency\t" + latency().get(2)
+                + "\nzk_packets_received\t" + ensemble.traffic().received
+                + "\nzk_packets_sent\t" + ensemble.traffic().sent
+                + "\nzk_num_alive_connections\t" + connections.size()
+                + "\nzk_outstanding_requests\t" + outstanding()
+                + "\nzk_znode_count\t" + tree.size()
+                + "\nzk_watch_count\t" + ensemble.watches().size()
+                + "\nzk_ephemerals_count\t" + tree.ephemerals().size()
+                + "\nzk_approximate_data_size\t" + tree.dataBytes() + "\n";
+    }
+}

@@ -1,0 +1,46 @@
+package io.fairlead.server.zookeeper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Cuts what a client sends into frames. Four letters in place of the first length are a question of a monitor. */
+final class Frames extends ByteToMessageDecoder {
+    /** ZooKeeper's {@code jute.maxbuffer}. */
+    private static final int MAX_BYTES = 0xF_FFFF;
+
+    private final UnaryOperator<String> words;
+    private boolean hasBegun;
+    private boolean isOver;
+
+    Frames(UnaryOperator<String> words) {
+        this.words = words;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        if (isOver) {
+            in.skipBytes(in.readableBytes());
+        }
+        if (in.readableBytes() < Integer.BYTES) {
+            return;
+        }
+        int length = in.getInt(in.readerIndex());
+        if (length < 0 || length > MAX_BYTES) {
+            isOver = true;
+            String answer =
+                    hasBegun ? "" : words.apply(in.readSlice(Integer.BYTES).toString(UTF_8));
+            context.writeAndFlush(Unpooled.copiedBuffer(answer, UTF_8)).addListener(ChannelFutureListener.CLOSE);
+        } else if (in.readableBytes() - Integer.BYTES >= length) {
+            hasBegun = true;
+            out.add(ByteBufUtil.getBytes(in.skipBytes(Integer.BYTES).readSlice(length)));
+        }
+    }
+}

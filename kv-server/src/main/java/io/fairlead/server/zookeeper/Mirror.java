@@ -1,0 +1,224 @@
+package io.fairlead.server.zookeeper;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.Event;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.RangeResponse;
+import io.fairlead.kv.proto.ResponseHeader;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TreeResponse;
+import io.fairlead.kv.proto.TreeWrite;
+import io.fairlead.kv.proto.TreeWriteResult;
+import io.fairlead.kv.tree.Acls;
+import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.kv.watch.WatchEvents;
+import io.fairlead.kv.watch.WatchSpec;
+import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
+import io.fairlead.server.replica.RefusedException;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link Tree} as this member's store has it, and is the way of writes there.
+ *
+ * <p><b>Threads:</b> the door's loop, on which its stages complete unless they fail; those that return one may be called by any.
+ */
+final class Mirror {
+    private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
+    private static final int PAGE_BYTES = 4 << 20;
+    private static final int MAX_HANDED_OVER = 64;
+
+    private final Replica replica;
+    private final Executor loop;
+    private final Tree.Observer observer;
+    private final Runnable onGap;
+    private final WatchStream stream;
+    private final NavigableMap<Long, CompletableFuture<Long>> waiting = new TreeMap<>();
+    private Tree tree = new Tree();
+    private long zxid;
+    private boolean isToBeLoaded = true;
+
+    private record Loaded(Tree tree, long revision) {}
+
+    /** {@code onGap} is run when the tree has changed in ways that {@code observer} has not heard. */
+    Mirror(Replica replica, Executor loop, Tree.Observer observer, Runnable onGap) {
+        this.replica = replica;
+        this.loop = loop;
+        this.observer = observer;
+        this.onGap = onGap;
+        stream = replica.watch(Caller.SERVER, new Changes());
+    }
+
+    Tree tree() {
+        return tree;
+    }
+
+    /** The revision that the tree is of. */
+    long zxid() {
+        return zxid;
+    }
+
+    /** Tries again what has not worked. */
+    void tick() {
+        if (isToBeLoaded) {
+            isToBeLoaded = false;
+            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, Mirror::load)
+                    .whenCompleteAsync(this::loaded, loop);
+        } else if (!waiting.isEmpty()) {
+            stream.requestProgress();
+        }
+    }
+
+    private static Loaded load(KvStore store) {
+        Tree tree = new Tree();
+        RangeRequest.Builder rest = StoreOps.below(TreePaths.ROOT).setRevision(store.currentRevision());
+        RangeResponse page;
+        do {
+            page = RefusedException.unlessDone(store.page(rest.build(), PAGE_BYTES))
+                    .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
+            for (KeyValue entry : page.getKvsList()) {
+                tree.apply(entry, false, Tree.Observer.NONE);
+                rest.setKey(entry.getKey().concat(ByteString.copyFrom(new byte[1])));
+            }
+        } while (page.getMore());
+        return new Loaded(tree, rest.getRevision());
+    }
+
+    private void loaded(@Nullable Loaded loaded, @Nullable Throwable failure) {
+        if (loaded == null) {
+            LOG.warn("the tree of ZooKeeper's clients cannot be read yet: {}", String.valueOf(failure));
+            isToBeLoaded = true;
+            return;
+        }
+        if (zxid != 0) {
+            onGap.run();
+        }
+        tree = loaded.tree;
+        stream.create(WatchSpec.of(StoreOps.range(TreePaths.ROOT), loaded.revision + 1));
+        reach(loaded.revision);
+    }
+
+    private void reach(long revision) {
+        zxid = Math.max(zxid, revision);
+        while (!waiting.isEmpty() && waiting.firstKey() <= zxid) {
+            requireNonNull(waiting.pollFirstEntry()).getValue().complete(zxid);
+        }
+    }
+
+    /** {@code isOfTree} if that revision has changed the tree, so that it comes unasked. */
+    private CompletionStage<Long> shows(long revision, boolean isOfTree) {
+        if (revision <= zxid) {
+            return completedFuture(zxid);
+        }
+        if (!isOfTree) {
+            stream.requestProgress();
+        }
+        return waiting.computeIfAbsent(revision, any -> new CompletableFuture<>());
+    }
+
+    /** Completes when the tree is as new as a revision. */
+    CompletionStage<Long> shows(long revision) {
+        return completedFuture(revision).thenComposeAsync(same -> shows(same, false), loop);
+    }
+
+    /** Completes when the tree has everything that anybody was told before. */
+    CompletionStage<Long> sync(Caller caller, Need need) {
+        return replica.read(caller, need, Freshness.LINEARIZABLE, Length.SHORT, KvStore::currentRevision)
+                .thenCompose(this::shows);
+    }
+
+    /** Completes when the tree shows what was written, and what was in the way of it. */
+    CompletionStage<List<TreeWriteResult>> write(Caller caller, TreeRequest.Builder request) {
+        boolean endsWithChange = request.getWrites(request.getWritesCount() - 1).getOpsList().stream()
+                .anyMatch(op -> op.getType() != TreeOp.Type.CHECK);
+        return replica.write(
+                        caller,
+                        KvCommand.Kind.TREE,
+                        request.setTimeMillis(System.currentTimeMillis()).build())
+                .thenComposeAsync(
+                        result -> {
+                            List<TreeWriteResult> results = RefusedException.unlessDone(result)
+                                    .toMessage(ResponseHeader.getDefaultInstance(), TreeResponse.parser())
+                                    .getWritesList();
+                            return shows(
+                                            result.revision(),
+                                            endsWithChange
+                                                    && results.get(results.size() - 1)
+                                                                    .getError()
+                                                            == 0)
+                                    .thenApply(any -> results);
+                        },
+                        loop);
+    }
+
+    /** Does some operations for the server itself, each whether the others work or not. */
+    CompletionStage<?> writeEach(List<TreeOp> ops) {
+        TreeRequest.Builder request = TreeRequest.newBuilder().addIdentities(Acls.ROOT);
+        int bytes = 0;
+        for (int i = 0; i < ops.size() && bytes < 64 << 10; i++) {
+            request.addWrites(TreeWrite.newBuilder().addOps(ops.get(i)));
+            bytes += ops.get(i).getSerializedSize();
+        }
+        return ops.isEmpty()
+                ? completedFuture(true)
+                : write(Caller.SERVER, request).thenCompose(done -> writeEach(ops.subList(done.size(), ops.size())));
+    }
+
+    /** Hands over from the thread of the watchers, no faster than the loop takes it. */
+    private final class Changes implements ChangeListener {
+        private final AtomicInteger handedOver = new AtomicInteger();
+
+        @Override
+        public boolean isReady() {
+            return handedOver.get() < MAX_HANDED_OVER;
+        }
+
+        @Override
+        public void changed(long watchId, WatchEvents events) {
+            handedOver.incrementAndGet();
+            loop.execute(() -> {
+                if (handedOver.getAndDecrement() == MAX_HANDED_OVER) {
+                    stream.resume();
+                }
+                for (Event event : events.events()) {
+                    tree.apply(event.getKv(), event.getType() == Event.EventType.DELETE, observer);
+                }
+                if (!events.isCut()) {
+                    reach(events.revision());
+                }
+            });
+        }
+
+        @Override
+        public void progress(long watchId, long revision) {
+            loop.execute(() -> reach(revision));
+        }
+
+        @Override
+        public void compacted(long watchId, long compactedRevision) {
+            loop.execute(() -> isToBeLoaded = true);
+        }
+    }
+}

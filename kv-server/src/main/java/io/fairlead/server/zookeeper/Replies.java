@@ -1,0 +1,79 @@
+package io.fairlead.server.zookeeper;
+
+import io.fairlead.kv.tree.TreeException;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What leaves on one connection: all that a turn of the loop has to say, in one buffer. */
+final class Replies {
+    private static final int ENOUGH_BYTES = 64 << 10;
+
+    /** Events do not wait for a client as replies do. One that leaves so much unread is dropped, and catches up when it is back. */
+    private static final int MAX_UNREAD_BYTES = 16 << 20;
+
+    private static final int CONNECTED = 3;
+
+    private final Channel channel;
+    private final Traffic traffic;
+    private @Nullable ByteBuf gathered;
+
+    Replies(Channel channel, Traffic traffic) {
+        this.channel = channel;
+        this.traffic = traffic;
+    }
+
+    /** A reply; if {@code body} throws a {@link TreeException}, one with that error. */
+    void reply(int xid, long zxid, Consumer<ByteBuf> body) {
+        frame(out -> {
+            int error = out.writeInt(xid).writeLong(zxid).writerIndex();
+            try {
+                body.accept(out.writeInt(0));
+            } catch (TreeException e) {
+                out.writerIndex(error).writeInt(e.reason().code());
+            }
+        });
+    }
+
+    void event(int type, String path, long zxid) {
+        reply(-1, zxid, out -> Jute.writeString(out.writeInt(type).writeInt(CONNECTED), path));
+    }
+
+    void frame(Consumer<ByteBuf> content) {
+        if (gathered == null) {
+            channel.eventLoop().execute(this::flush);
+            gathered = channel.alloc().ioBuffer(4096);
+        }
+        ByteBuf out = gathered;
+        int start = out.writerIndex();
+        try {
+            content.accept(out.writeInt(0));
+        } catch (RuntimeException e) {
+            out.writerIndex(start);
+            throw e;
+        }
+        out.setInt(start, out.writerIndex() - start - Integer.BYTES);
+        traffic.sent++;
+        if (out.writerIndex() > ENOUGH_BYTES) {
+            flush();
+        }
+    }
+
+    void flush() {
+        ByteBuf out = gathered;
+        gathered = null;
+        if (out != null) {
+            var unused = channel.writeAndFlush(out, channel.voidPromise());
+            if (channel.bytesBeforeWritable() > MAX_UNREAD_BYTES) {
+                close();
+            }
+        }
+    }
+
+    /** Closes behind what was said, as far as the socket takes that at once. */
+    void close() {
+        flush();
+        var unused = channel.close();
+    }
+}

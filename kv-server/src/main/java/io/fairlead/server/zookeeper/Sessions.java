@@ -1,0 +1,89 @@
+package io.fairlead.server.zookeeper;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.LeaseRevokeRequest;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RefusedException;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
+import java.security.SecureRandom;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Sessions: a lease of the same number, and a key with the timeout and a digest of the password. Each connection that takes a session
+ * writes that key anew, which fences off the connection before it, at whichever member.
+ */
+record Sessions(Replica replica, Mirror mirror) {
+    static final int MIN_TIMEOUT_MILLIS = 4_000;
+    static final int MAX_TIMEOUT_MILLIS = 40_000;
+    private static final int PASSWORD_BYTES = 16;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** A session as one connection has it, since the revision {@code attachment}. */
+    record Session(long id, ByteString password, int timeoutMillis, long attachment) {
+        static final Session EXPIRED = new Session(0, ByteString.copyFrom(new byte[PASSWORD_BYTES]), 0, 0);
+    }
+
+    CompletionStage<Session> create(int wantedMillis) {
+        int timeout = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, wantedMillis));
+        byte[] password = new byte[PASSWORD_BYTES];
+        RANDOM.nextBytes(password);
+        return StoreOps.grant(replica, Caller.SERVER, (timeout + 999) / 1000)
+                .thenCompose(id -> attach(id, ByteString.copyFrom(password), timeout));
+    }
+
+    CompletionStage<Session> resume(long id, ByteString password) {
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Freshness.LINEARIZABLE,
+                        Length.SHORT,
+                        store -> StoreOps.read(store, StoreOps.key(TreePaths.session(id))))
+                .thenCompose(found -> {
+                    String[] kept = (found.getKvsCount() == 0
+                                    ? ""
+                                    : found.getKvs(0).getValue().toStringUtf8())
+                            .split(" ", 2);
+                    if (!kept[0].equals(Credentials.digest("SHA-256", password))) {
+                        return completedFuture(Session.EXPIRED);
+                    }
+                    return renew(id)
+                            .thenCompose(lives -> lives
+                                    ? attach(id, password, Integer.parseInt(kept[1]))
+                                    : completedFuture(Session.EXPIRED));
+                });
+    }
+
+    private CompletionStage<Session> attach(long id, ByteString password, int timeout) {
+        ByteString value = ByteString.copyFromUtf8(Credentials.digest("SHA-256", password) + " " + timeout);
+        return StoreOps.transact(
+                        replica,
+                        Caller.SERVER,
+                        TxnRequest.newBuilder().addSuccess(StoreOps.put(TreePaths.session(id), value, id)))
+                .thenApply(response ->
+                        new Session(id, password, timeout, response.getHeader().getRevision()))
+                .thenCompose(session -> mirror.shows(session.attachment).thenApply(any -> session));
+    }
+
+    CompletionStage<Boolean> renew(long id) {
+        return replica.renew(Caller.SERVER, id).thenApply(seconds -> seconds > 0);
+    }
+
+    /** Completes when its ephemeral nodes are gone. */
+    CompletionStage<Long> close(long id) {
+        return replica.write(
+                        Caller.SERVER,
+                        KvCommand.Kind.LEASE_REVOKE,
+                        LeaseRevokeRequest.newBuilder().setID(id).build())
+                .thenCompose(result ->
+                        mirror.shows(RefusedException.unlessDone(result).revision()));
+    }
+}

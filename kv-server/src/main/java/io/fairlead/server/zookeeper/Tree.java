@@ -1,0 +1,150 @@
+package io.fairlead.server.zookeeper;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.proto.ZnodeChildren;
+import io.fairlead.kv.tree.TreeException;
+import io.fairlead.kv.tree.TreePaths;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes and sessions in memory, made of the store's keys in whatever order they come. */
+final class Tree {
+    private final Map<String, Znode> nodes = new HashMap<>();
+    private final Map<String, Set<String>> names = new HashMap<>();
+    private final Map<String, ZnodeChildren> counts = new HashMap<>();
+    private final Map<String, Long> attachments = new HashMap<>();
+    private final Set<String> ephemerals = new HashSet<>();
+    private final Set<String> perishable = new HashSet<>();
+    private long dataBytes;
+
+    /** Hears what a key's change means. */
+    interface Observer {
+        Observer NONE = new Observer() {};
+
+        default void nodeChanged(String path, @Nullable Znode before, @Nullable Znode now, long zxid) {}
+
+        /** A session has ended, or was taken by a connection. */
+        default void sessionChanged(String key) {}
+    }
+
+    Tree() {
+        TreePaths.BUILT_IN.keySet().forEach(path -> set(path, TreePaths.UNWRITTEN));
+    }
+
+    void apply(KeyValue entry, boolean isDeleted, Observer observer) {
+        String key = entry.getKey().toStringUtf8();
+        if (key.startsWith(TreePaths.NODES + "/")) {
+            String path = key.substring(TreePaths.NODES.length());
+            Znode written = isDeleted ? null : parsed(entry, Znode.parser());
+            Znode now = written == null && TreePaths.BUILT_IN.containsKey(path) ? TreePaths.UNWRITTEN : written;
+            observer.nodeChanged(path, set(path, now), now, entry.getModRevision());
+        } else if (key.startsWith(TreePaths.CHILDREN)) {
+            counts.compute(
+                    key.substring(TreePaths.CHILDREN.length()),
+                    (path, old) -> isDeleted ? null : parsed(entry, ZnodeChildren.parser()));
+        } else if (key.startsWith(TreePaths.SESSIONS)) {
+            attachments.compute(key, (same, old) -> isDeleted ? null : entry.getModRevision());
+            observer.sessionChanged(key);
+        }
+    }
+
+    private static <T> @Nullable T parsed(KeyValue entry, Parser<T> parser) {
+        try {
+            return parser.parseFrom(entry.getValue());
+        } catch (InvalidProtocolBufferException e) {
+            return null; // Somebody has put something else there.
+        }
+    }
+
+    private @Nullable Znode set(String path, @Nullable Znode now) {
+        Znode before = now == null ? nodes.remove(path) : nodes.put(path, now);
+        dataBytes += (now == null ? 0 : now.getData().size())
+                - (before == null ? 0 : before.getData().size());
+        keep(ephemerals, path, now != null && now.getOwner() != 0);
+        keep(perishable, path, now != null && (now.getContainer() || now.getTtlMillis() > 0));
+        if ((before == null || now == null) && !path.equals("/")) {
+            String parent = TreePaths.parent(path);
+            Set<String> siblings = names.computeIfAbsent(parent, any -> new LinkedHashSet<>());
+            keep(siblings, TreePaths.name(path), now != null);
+            if (siblings.isEmpty()) {
+                names.remove(parent);
+            }
+        }
+        return before;
+    }
+
+    private static void keep(Set<String> set, String one, boolean belongs) {
+        if (belongs) {
+            set.add(one);
+        } else {
+            set.remove(one);
+        }
+    }
+
+    @Nullable Znode find(String path) {
+        return nodes.get(path);
+    }
+
+    /** A node that has to be there. */
+    Znode get(String path) {
+        Znode node = nodes.get(path);
+        if (node == null) {
+            throw new TreeException(TreeException.Reason.NO_NODE);
+        }
+        return node;
+    }
+
+    Set<String> names(String path) {
+        return names.getOrDefault(path, Set.of());
+    }
+
+    Stream<String> below(String path) {
+        return names(path).stream().map(name -> TreePaths.child(path, name));
+    }
+
+    ZnodeChildren children(String path, Znode node) {
+        ZnodeChildren counted = counts.get(path);
+        return counted == null ? TreePaths.firstChildren(path, node) : counted;
+    }
+
+    int descendants(String path) {
+        int count = -1;
+        for (Queue<String> open = new ArrayDeque<>(List.of(path)); !open.isEmpty(); count++) {
+            below(open.remove()).forEach(open::add);
+        }
+        return count;
+    }
+
+    /** The revision at which a session was taken last; 0 if it is over. */
+    long attachment(long session) {
+        return attachments.getOrDefault(TreePaths.session(session), 0L);
+    }
+
+    Set<String> ephemerals() {
+        return ephemerals;
+    }
+
+    /** Containers, and nodes with a time to live. */
+    Set<String> perishable() {
+        return perishable;
+    }
+
+    int size() {
+        return nodes.size();
+    }
+
+    long dataBytes() {
+        return dataBytes;
+    }
+}

@@ -1,0 +1,44 @@
+package io.fairlead.server.zookeeper;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.tree.Acls;
+import io.fairlead.kv.tree.TreePaths;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+
+/** Operations that no client has sent as bytes. */
+final class TreeOps {
+    private TreeOps() {}
+
+    static TreeOp create(String path, Znode.Builder node) {
+        return TreeOp.newBuilder()
+                .setType(TreeOp.Type.CREATE)
+                .setPath(path)
+                .setNode(node.addAllAcl(Acls.OPEN))
+                .build();
+    }
+
+    /** Those above a path, from the top, without the root. */
+    static Collection<String> parents(String path) {
+        Deque<String> parents = new ArrayDeque<>();
+        for (String above = TreePaths.parent(path); !above.equals("/"); above = TreePaths.parent(above)) {
+            parents.addFirst(above);
+        }
+        return parents;
+    }
+
+    static TreeOp.Builder setData(String path, ByteString data) {
+        return TreeOp.newBuilder()
+                .setType(TreeOp.Type.SET_DATA)
+                .setPath(path)
+                .setVersion(-1)
+                .setNode(Znode.newBuilder().setData(data));
+    }
+
+    static TreeOp.Builder delete(String path) {
+        return TreeOp.newBuilder().setType(TreeOp.Type.DELETE).setPath(path).setVersion(-1);
+    }
+}

@@ -1,0 +1,127 @@
+package io.fairlead.server.zookeeper;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.tree.TreePaths;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Who watches which paths at this member. Clients bring their watches along when they move, so none is stored. */
+final class WatchTable {
+    /** Kinds of watches, as bits. The first two end with their event. */
+    static final int DATA = 1;
+
+    static final int CHILDREN = 2;
+    static final int PERSISTENT = 4;
+    static final int RECURSIVE = 8;
+    static final int ANY = 15;
+
+    /** Events. */
+    static final int CREATED = 1;
+
+    static final int DELETED = 2;
+    static final int DATA_CHANGED = 3;
+    static final int CHILDREN_CHANGED = 4;
+
+    private final Map<String, Map<Watcher, Integer>> byPath = new HashMap<>();
+    private final Map<Watcher, Set<String>> byWatcher = new HashMap<>();
+
+    /** A connection. */
+    interface Watcher {
+        /** {@code node} is the one that it is about, or was. Must not change any watch. */
+        void tell(int event, String path, Znode node, long zxid);
+    }
+
+    void add(Watcher watcher, String path, int kind) {
+        byPath.computeIfAbsent(path, any -> new HashMap<>(2)).merge(watcher, kind, (one, other) -> one | other);
+        byWatcher.computeIfAbsent(watcher, any -> new HashSet<>()).add(path);
+    }
+
+    boolean has(Watcher watcher, String path, int kinds) {
+        return (byPath.getOrDefault(path, Map.of()).getOrDefault(watcher, 0) & kinds) != 0;
+    }
+
+    void remove(Watcher watcher, String path, int kinds) {
+        Map<Watcher, Integer> watchers = byPath.get(path);
+        if (watchers == null || !watchers.containsKey(watcher)) {
+            return;
+        }
+        int left = watchers.get(watcher) & ~kinds;
+        if (left != 0) {
+            watchers.put(watcher, left);
+            return;
+        }
+        watchers.remove(watcher);
+        requireNonNull(byWatcher.get(watcher)).remove(path);
+        if (watchers.isEmpty()) {
+            byPath.remove(path);
+        }
+    }
+
+    void removeAll(Watcher watcher) {
+        List.copyOf(byWatcher.getOrDefault(watcher, Set.of())).forEach(path -> remove(watcher, path, ANY));
+        byWatcher.remove(watcher);
+    }
+
+    int size(Watcher watcher) {
+        return byWatcher.getOrDefault(watcher, Set.of()).size();
+    }
+
+    int size() {
+        return byWatcher.values().stream().mapToInt(Set::size).sum();
+    }
+
+    String summary() {
+        return byWatcher.size() + " connections watching " + byPath.size() + " paths\nTotal watches:" + size() + "\n";
+    }
+
+    void changed(Tree tree, String path, @Nullable Znode before, @Nullable Znode now, long zxid) {
+        if (byPath.isEmpty()) {
+            return;
+        }
+        if (before != null && now != null && before.getCzxid() == now.getCzxid()) {
+            if (before.getMzxid() != now.getMzxid()) {
+                fire(DATA_CHANGED, path, now, zxid, DATA);
+            }
+            return;
+        }
+        String above = TreePaths.parent(path);
+        Znode parent = requireNonNullElse(tree.find(above), TreePaths.UNWRITTEN);
+        if (before != null) {
+            fire(DELETED, path, before, zxid, DATA | CHILDREN);
+            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN);
+        }
+        if (now != null) {
+            fire(CREATED, path, now, zxid, DATA);
+            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN);
+        }
+    }
+
+    /** A connection is told once, however many of its watches are met. */
+    private void fire(int event, String path, Znode node, long zxid, int ending) {
+        Set<Watcher> met = new HashSet<>();
+        collect(path, ending | PERSISTENT, met);
+        met.forEach(watcher -> remove(watcher, path, ending));
+        if (event != CHILDREN_CHANGED) {
+            for (String above = path; !above.equals("/"); above = TreePaths.parent(above)) {
+                collect(above, RECURSIVE, met);
+            }
+            collect("/", RECURSIVE, met);
+        }
+        met.forEach(watcher -> watcher.tell(event, path, node, zxid));
+    }
+
+    private void collect(String path, int kinds, Set<Watcher> met) {
+        byPath.getOrDefault(path, Map.of()).forEach((watcher, has) -> {
+            if ((has & kinds) != 0) {
+                met.add(watcher);
+            }
+        });
+    }
+}

@@ -1,0 +1,122 @@
+package io.fairlead.server.zookeeper;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.TreeOpResult;
+import io.fairlead.kv.proto.TreeWrite;
+import io.fairlead.kv.proto.TreeWriteResult;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.tree.TreeException;
+import io.fairlead.kv.tree.TreeException.Reason;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/**
+ * A request that changes the tree: from its bytes to the store, and from the store's result to its reply.
+ *
+ * @param types the op code of each of its operations
+ */
+record Write(int xid, boolean isMulti, List<Integer> types, TreeWrite write) {
+    private static final int EPHEMERAL = 1;
+    private static final int SEQUENTIAL = 2;
+    private static final int EPHEMERAL_SEQUENTIAL = 3;
+    private static final int CONTAINER = 4;
+    private static final int WITH_TTL = 5;
+    private static final int SEQUENTIAL_WITH_TTL = 6;
+    private static final long MAX_TTL_MILLIS = 0xFF_FFFF_FFFFL;
+
+    static Write read(ByteBuf in, long session) {
+        int xid = in.readInt();
+        int code = in.readInt();
+        List<Integer> types = new ArrayList<>(1);
+        TreeWrite.Builder write = TreeWrite.newBuilder();
+        IntConsumer one = type -> {
+            types.add(type);
+            write.addOps(op(type, in, session));
+        };
+        if (code == OpCode.MULTI) {
+            Jute.readParts(in, one);
+        } else {
+            one.accept(code);
+        }
+        return new Write(xid, code == OpCode.MULTI, types, write.build());
+    }
+
+    private static TreeOp.Builder op(int type, ByteBuf in, long session) {
+        TreeOp.Builder op = TreeOp.newBuilder().setPath(Jute.readString(in));
+        return switch (type) {
+            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL ->
+                create(op, type, in, session);
+            case OpCode.DELETE -> op.setType(TreeOp.Type.DELETE).setVersion(in.readInt());
+            case OpCode.CHECK -> op.setType(TreeOp.Type.CHECK).setVersion(in.readInt());
+            case OpCode.SET_DATA ->
+                op.setType(TreeOp.Type.SET_DATA).setNode(withData(in)).setVersion(in.readInt());
+            case OpCode.SET_ACL ->
+                op.setType(TreeOp.Type.SET_ACL)
+                        .setNode(Znode.newBuilder().addAllAcl(Jute.readList(in, Jute::readAcl)))
+                        .setVersion(in.readInt());
+            default -> throw new TreeException(Reason.MARSHALLING_ERROR);
+        };
+    }
+
+    private static Znode.Builder withData(ByteBuf in) {
+        ByteString data = Jute.readBuffer(in);
+        return data == null ? Znode.newBuilder() : Znode.newBuilder().setData(data);
+    }
+
+    private static TreeOp.Builder create(TreeOp.Builder op, int type, ByteBuf in, long session) {
+        Znode.Builder node = withData(in).addAllAcl(Jute.readList(in, Jute::readAcl));
+        int mode = in.readInt();
+        long ttl = type == OpCode.CREATE_TTL ? in.readLong() : 0;
+        if (mode < 0 || mode > SEQUENTIAL_WITH_TTL || (mode >= WITH_TTL) != (ttl > 0) || ttl > MAX_TTL_MILLIS) {
+            op.clearPath(); // Bad arguments, in its turn among the others.
+        }
+        node.setOwner(mode == EPHEMERAL || mode == EPHEMERAL_SEQUENTIAL ? session : 0)
+                .setContainer(mode == CONTAINER)
+                .setTtlMillis(Math.max(0, ttl));
+        return op.setType(TreeOp.Type.CREATE)
+                .setNode(node)
+                .setSequential(mode == SEQUENTIAL || mode == EPHEMERAL_SEQUENTIAL || mode == SEQUENTIAL_WITH_TTL);
+    }
+
+    /** Writes the body of the reply, or throws its error. A multi has those of its operations in its body. */
+    void answer(TreeWriteResult result, ByteBuf out) {
+        int error = result.getError();
+        if (error != 0
+                && (!isMulti || error == Reason.SESSION_EXPIRED.code() || error == Reason.SESSION_MOVED.code())) {
+            throw new TreeException(Reason.of(error));
+        }
+        if (!isMulti) {
+            answer(types.get(0), result.getOps(0), out);
+            return;
+        }
+        int culprit = Math.min(result.getOpsCount(), types.size() - 1);
+        for (int i = 0; i < types.size(); i++) {
+            if (error != 0) {
+                Jute.writeFailedPart(out, i < culprit ? 0 : i == culprit ? error : Reason.RUNTIME_INCONSISTENCY.code());
+            } else {
+                int type = switch (types.get(i)) {
+                    case OpCode.CREATE2 -> OpCode.CREATE;
+                    case OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> OpCode.CREATE2;
+                    default -> types.get(i);
+                };
+                answer(type, result.getOps(i), Jute.writePart(out, type));
+            }
+        }
+        Jute.endParts(out);
+    }
+
+    private static void answer(int type, TreeOpResult result, ByteBuf out) {
+        if (type == OpCode.DELETE || type == OpCode.CHECK) {
+            return;
+        }
+        if (type != OpCode.SET_DATA && type != OpCode.SET_ACL) {
+            Jute.writeString(out, result.getPath());
+        }
+        if (type != OpCode.CREATE) {
+            Jute.writeStat(out, result.getNode(), result.getDataLength(), result.getChildren());
+        }
+    }
+}

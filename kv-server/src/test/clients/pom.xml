@@ -1,0 +1,69 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>trial</groupId>
+  <artifactId>clients</artifactId>
+  <version>1</version>
+  <description>The programs of FrameworksTest, a profile each: -Dclient=NAME compile</description>
+
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+
+  <build>
+    <sourceDirectory>.</sourceDirectory>
+    <directory>../../../target/clients/${client}</directory>
+    <plugins>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+        <configuration><proc>none</proc><includes><include>trial/${program}.java</include></includes></configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions><execution><phase>compile</phase><goals><goal>copy-dependencies</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>nacos1</id>
+      <activation><property><name>client</name><value>nacos1</value></property></activation>
+      <properties><program>OldNacos</program></properties>
+      <dependencies>
+        <dependency><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client</artifactId><version>1.4.8</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>alibaba</id>
+      <activation><property><name>client</name><value>alibaba</value></property></activation>
+      <properties><program>Alibaba</program></properties>
+      <dependencyManagement>
+        <dependencies>
+          <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>3.5.16</version><type>pom</type><scope>import</scope></dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>
+        <dependency><groupId>com.alibaba.cloud</groupId><artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId><version>2025.0.0.0</version></dependency>
+        <dependency><groupId>com.alibaba.cloud</groupId><artifactId>spring-cloud-starter-alibaba-nacos-config</artifactId><version>2025.0.0.0</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>dubbo</id>
+      <activation><property><name>client</name><value>dubbo</value></property></activation>
+      <properties><program>Dubbo</program></properties>
+      <dependencies>
+        <dependency><groupId>org.apache.dubbo</groupId><artifactId>dubbo</artifactId><version>3.3.6</version></dependency>
+        <dependency><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client</artifactId><version>2.5.1</version></dependency>
+        <dependency><groupId>org.apache.curator</groupId><artifactId>curator-x-discovery</artifactId><version>5.9.0</version></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.20</version></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>
