@@ -4,5 +4,6 @@
   </appender>
   <!-- Simulated members fail on purpose, thousands of times. -->
   <logger name="io.fairlead.raft" level="OFF"/>
+  <logger name="org.apache.zookeeper" level="OFF"/>
   <root level="WARN"><appender-ref ref="stdout"/></root>
 </configuration>

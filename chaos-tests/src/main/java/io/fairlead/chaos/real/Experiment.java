@@ -68,6 +68,7 @@ public final class Experiment {
                 return new Report(
                         newTimeline(), List.of(), skipped, 0, Map.of("there is an experiment", none), directory);
             }
+            workload.arrange(cluster);
             cluster.startAll();
             cluster.awaitServing();
             try (Journal journal = new Journal(directory.resolve("history.jsonl"), newTimeline())) {

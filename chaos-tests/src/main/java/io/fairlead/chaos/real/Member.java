@@ -28,6 +28,7 @@ public final class Member {
     private final int peerPort = FreePort.next();
     private final Gateway gateway = new Gateway(clientUrl());
     private final Map<String, String> environment = new HashMap<>();
+    private final List<String> options = new ArrayList<>();
     private int advertisedPort = peerPort;
     private String initialCluster = "";
     private String initialState = "new";
@@ -54,6 +55,13 @@ public final class Member {
     /** Where its clients reach it. */
     public String clientUrl() {
         return "http://127.0.0.1:" + clientPort;
+    }
+
+    /** Has it serve clients of ZooKeeper from its next start on, and answers where. */
+    public synchronized String serveZooKeeper() {
+        int port = FreePort.next();
+        options.add("--zookeeper-port=" + port);
+        return "127.0.0.1:" + port;
     }
 
     /** Where its peers look for it. */
@@ -138,6 +146,7 @@ public final class Member {
         command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:" + peerPort));
         command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
         command.addAll(List.of("--initial-cluster-state", initialState, "--initial-cluster", initialCluster));
+        command.addAll(options);
         noteCollapse();
         mayEnd = false;
         paused = false;

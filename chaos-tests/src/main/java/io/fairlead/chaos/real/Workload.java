@@ -8,6 +8,9 @@ import java.io.IOException;
  * {@link #work} runs in many threads at once.
  */
 public interface Workload {
+    /** Says how members have to be started. */
+    default void arrange(Cluster cluster) {}
+
     /** Makes what the clients need. The cluster is new, and well. */
     default void prepare(Session session) throws Exception {}
 

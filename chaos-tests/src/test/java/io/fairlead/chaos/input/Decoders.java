@@ -9,14 +9,18 @@ import io.fairlead.raft.storage.StorageInput;
 import io.fairlead.server.ServerInput;
 import io.fairlead.server.auth.AuthInput;
 import io.fairlead.server.config.ConfigInput;
+import io.fairlead.server.consul.ConsulInput;
 import io.fairlead.server.eureka.EurekaInput;
 import io.fairlead.server.front.FrontInput;
 import io.fairlead.server.gateway.GatewayInput;
+import io.fairlead.server.nacos.NacosInput;
 import io.fairlead.server.registry.RegistryInput;
 import io.fairlead.server.rest.RestInput;
 import io.fairlead.server.settings.SettingsInput;
 import io.fairlead.server.spring.SpringInput;
 import io.fairlead.server.tls.TlsInput;
+import io.fairlead.server.web.WebInput;
+import io.fairlead.server.zookeeper.ZooKeeperInput;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -34,6 +38,10 @@ final class Decoders {
                     RegistryInput::decoders,
                     RestInput::decoders,
                     EurekaInput::decoders,
+                    WebInput::decoders,
+                    NacosInput::decoders,
+                    ConsulInput::decoders,
+                    ZooKeeperInput::decoders,
                     ConfigInput::decoders,
                     SpringInput::decoders,
                     SettingsInput::decoders,

@@ -29,7 +29,9 @@ public enum Workloads {
     /** Learners that come and go. */
     MEMBERS(Learners::new),
     /** Roles of users. */
-    ROLES(Roles::new);
+    ROLES(Roles::new),
+    /** Sessions, ephemeral nodes and watches, through ZooKeeper's client. */
+    ZNODES(Znodes::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // a constructor
     private final Supplier<Workload> workload;
