@@ -49,12 +49,18 @@ public record Case(
             new Case("get", Operation.GET, 100, 10, 50_000, 120_000),
             new Case("sget", Operation.SGET, 100, 10, 50_000, 120_000));
 
-    /** Cases that only etcd's API has, and that run when they are asked for. */
+    /** Cases that not every API has, and that run when they are asked for. */
     private static final List<Case> FURTHER = List.of(
+            new Case("create-100", Operation.CREATE, 100, 10, 150_000, 100_000),
             renewals("renew-100", 100, 10, 500_000, true),
             renewals("renew-100-leader", 100, 10, 200_000, false),
             renewals("renew-1000", 1000, 100, 200_000, true),
             renewals("renew-1000-leader", 1000, 100, 200_000, false),
+            renewals("renew-1000-on-10", 1000, 10, 1_000_000, false),
+            new Case("put-one-key-busy", Operation.PUT, 100, 10, 60_000, 40_000).onKeys(1, 0),
+            new Case("watch-100-busy", Operation.PUT, 100, 10, 40_000, 40_000)
+                    .onKeys(1, 0)
+                    .watchedBy(new Audience(100, 10, false), "put-one-key-busy"),
             new Case("put-100-watchers", Operation.PUT, 100, 10, 100_000, 120_000)
                     .watchedBy(new Audience(1000, 10, true), ""),
             new Case("put-one-key", Operation.PUT, 10, 1, 4_000, 8_000).onKeys(1, 400),
@@ -118,7 +124,7 @@ public record Case(
 
     /** Tells if this case needs leases or watches as etcd has them. */
     boolean isEtcdOnly() {
-        return FURTHER.contains(this) || operation == Operation.TXN;
+        return (FURTHER.contains(this) && operation != Operation.CREATE) || operation == Operation.TXN;
     }
 
     /** This case, after the one that it is compared with if there is such. */

@@ -34,6 +34,9 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--only-peers", description = "Leave Fairlead out.")
     private boolean onlyPeers;
 
+    @Option(names = "--zookeeper-door", description = "Ask Fairlead in ZooKeeper's protocol.")
+    private boolean zooKeeperDoor;
+
     @Mixin
     private final GroupOptions group = new GroupOptions();
 
@@ -109,7 +112,8 @@ public final class CompareCommand implements Callable<Integer> {
     private List<Product> products() {
         List<Product> products = new ArrayList<>();
         if (!onlyPeers) {
-            products.add(EtcdLike.fairlead(group.distribution(), fairleadFlags));
+            EtcdLike fairlead = EtcdLike.fairlead(group.distribution(), fairleadFlags);
+            products.add(zooKeeperDoor ? new ZooKeeperDoor(fairlead) : fairlead);
         }
         for (String peer : peers) {
             switch (peer) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** etcd, and what takes its flags and speaks its protocols. */
 final class EtcdLike implements Product {
@@ -132,7 +133,17 @@ final class EtcdLike implements Product {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(number)));
     }
 
-    private int clientPort(int number) {
+    /** The same with one more flag. */
+    EtcdLike with(String flag) {
+        return new EtcdLike(
+                name,
+                program,
+                hint,
+                Stream.concat(moreFlags.stream(), Stream.of(flag)).toList(),
+                firstPort);
+    }
+
+    int clientPort(int number) {
         return firstPort + 2 * number;
     }
 

@@ -16,7 +16,7 @@ final class EtcdRequests {
     /** The HTTP/2 path of the method that serves an operation. */
     static String path(Operation operation) {
         return switch (operation) {
-            case PUT, ATTACH -> "/etcdserverpb.KV/Put";
+            case PUT, ATTACH, CREATE -> "/etcdserverpb.KV/Put";
             case GET, SGET -> "/etcdserverpb.KV/Range";
             case TXN -> "/etcdserverpb.KV/Txn";
             case GRANT -> "/etcdserverpb.Lease/LeaseGrant";
@@ -30,7 +30,7 @@ final class EtcdRequests {
         byte[] key = Template.keyHole(workload.keyBytes());
         byte[] value = Template.valueHole(workload.valueBytes());
         ProtoWriter message = switch (operation) {
-            case PUT -> put(key, value);
+            case PUT, CREATE -> put(key, value);
             case GET -> range(key);
             case SGET -> range(key).number(7, 1);
             case TXN -> txn(key, value);

@@ -22,7 +22,9 @@ public enum Operation {
     /** Begins to watch one key; events come until the connection ends. */
     WATCH(7, "watch"),
     /** The same for this key and all that have a higher number. */
-    WATCH_FROM(8, "watch-from");
+    WATCH_FROM(8, "watch-from"),
+    /** Creates a sequential node of ZooKeeper; to etcd it is a put. */
+    CREATE(9, "create");
 
     private static final Operation[] ALL = values();
 

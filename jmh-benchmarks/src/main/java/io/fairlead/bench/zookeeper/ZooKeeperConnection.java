@@ -30,6 +30,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int NO_NODE = -101;
     private static final int NODE_EXISTS = -110;
     private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int SEQUENTIAL = 2;
     private static final int ALL_PERMISSIONS = 31;
 
     private final Template path;
@@ -69,6 +70,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     void start(Operation operation, long key, Call call) {
         switch (operation) {
             case PUT -> request(SET_DATA, key, operation, call);
+            case CREATE -> request(CREATE, key, operation, call);
             case SGET -> request(GET_DATA, key, operation, call);
             case GET -> {
                 request(SYNC, key, operation, null);
@@ -93,7 +95,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 target.writeInt(1).writeInt(ALL_PERMISSIONS);
                 string("world".getBytes(StandardCharsets.US_ASCII), target);
                 string("anyone".getBytes(StandardCharsets.US_ASCII), target);
-                target.writeInt(0);
+                target.writeInt(operation == Operation.CREATE ? SEQUENTIAL : 0);
             }
             case GET_DATA -> target.writeBoolean(false);
             default -> {
