@@ -134,7 +134,7 @@ final class Lookups {
             WebRequest request, KeyRange range, Function<Directory, WebAnswer> answer) {
         Wait wait = Wait.of(request.query());
         return waiting.revision(request.caller(), wait)
-                .thenCompose(present -> registry.directory(request.caller(), range, wait.freshness())
+                .thenCompose(present -> registry.directory(request.caller(), range, present)
                         .thenCompose(first -> {
                             if (wait.index() == 0 || wait.index() > present) {
                                 return ConsulAnswers.at(first.revision(), kept(request, first, answer))
@@ -149,7 +149,9 @@ final class Lookups {
 
     private CompletionStage<WebAnswer> answer(
             WebRequest request, KeyRange range, Wait wait, Waiting.End end, Function<Directory, WebAnswer> answer) {
-        return registry.directory(request.caller(), range, wait.freshness())
+        // Behind a change it is newer than the question, so no quorum need be asked again.
+        return waiting.revision(request.caller(), end == Waiting.End.CHANGED ? Freshness.LOCAL : wait.freshness())
+                .thenCompose(present -> registry.directory(request.caller(), range, present))
                 .thenApply(now -> ConsulAnswers.at(
                         end == Waiting.End.NOTHING ? wait.index() : now.revision(), kept(request, now, answer)));
     }
@@ -370,7 +372,7 @@ final class Lookups {
     private CompletionStage<WebAnswer> serviceUnlike(WebRequest request, Wait wait) {
         long began = System.nanoTime();
         return waiting.revision(request.caller(), wait)
-                .thenCompose(present -> registry.directory(request.caller(), ALL, Freshness.LINEARIZABLE)
+                .thenCompose(present -> registry.directory(request.caller(), ALL, present)
                         .thenCompose(directory -> {
                             WebAnswer answer = ConsulAnswers.at(
                                     directory.revision(), kept(request, directory, same -> service(request, same)));

@@ -58,7 +58,7 @@ final class Waiting {
                         : revision(caller, Freshness.LINEARIZABLE)); // This member may not be so far yet.
     }
 
-    private CompletionStage<Long> revision(Caller caller, Freshness freshness) {
+    CompletionStage<Long> revision(Caller caller, Freshness freshness) {
         return replica.read(caller, Need.USER, freshness, Length.SHORT, KvStore::currentRevision);
     }
 

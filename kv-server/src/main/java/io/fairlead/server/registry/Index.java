@@ -1,5 +1,7 @@
 package io.fairlead.server.registry;
 
+import static java.util.Objects.requireNonNull;
+
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
@@ -43,11 +45,13 @@ final class Index implements WatchListener {
     private final List<Consumer<List<RegistryEvent>>> listeners = new CopyOnWriteArrayList<>();
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final WatchStream stream;
-    private volatile @Nullable Directory directory;
+    private volatile @Nullable Shown shown;
     private volatile boolean isFollowing;
-    private volatile long seen;
 
-    private record Waiting(Predicate<Directory> condition, CompletableFuture<Directory> met) {}
+    /** A directory, and the revision of the store up to which it lacks nothing: apart, a reader could pair the old with the new. */
+    private record Shown(Directory directory, long revision) {}
+
+    private record Waiting(Predicate<Shown> condition, CompletableFuture<Directory> met) {}
 
     /** Begins to read. */
     Index(Replica replica, Clock clock, ExpiryBrake brake) {
@@ -74,7 +78,7 @@ final class Index implements WatchListener {
                     }
                     brake.replace(
                             all.directory().instances().map(Registered::lease).collect(Collectors.toSet()));
-                    publish(all.directory());
+                    publish(all.directory(), all.revision());
                     stream.create(WatchSpec.of(InstanceKey.all(), all.revision() + 1));
                     return true;
                 });
@@ -82,7 +86,8 @@ final class Index implements WatchListener {
 
     /** What there is now; null if it has not been read yet. */
     @Nullable Directory directory() {
-        return isFollowing ? directory : null;
+        Shown now = shown;
+        return isFollowing && now != null ? now.directory : null;
     }
 
     /** Says who hears of changes, on the thread of the watchers and after {@link #directory} has them; must not block. */
@@ -92,43 +97,44 @@ final class Index implements WatchListener {
 
     /** Completes with the first directory that is as wanted. */
     CompletionStage<Directory> await(Predicate<Directory> condition) {
-        CompletableFuture<Directory> met = new CompletableFuture<>();
-        waiting.add(new Waiting(condition, met));
-        tellWaiting();
-        return met;
+        return until(now -> condition.test(now.directory));
     }
 
     /** Completes with a directory that has all changes up to a revision of the store, whatever they were about. */
     CompletionStage<Directory> reaches(long revision) {
-        CompletionStage<Directory> reached = await(any -> seen >= revision);
-        if (seen < revision) {
+        CompletableFuture<Directory> reached = until(now -> now.revision >= revision);
+        if (!reached.isDone()) {
             stream.requestProgress();
         }
         return reached;
     }
 
-    private void publish(Directory next) {
-        directory = next;
-        tellWaiting();
+    private CompletableFuture<Directory> until(Predicate<Shown> condition) {
+        Waiting one = new Waiting(condition, new CompletableFuture<>());
+        if (!tell(one)) {
+            waiting.add(one);
+            tell(one); // Something may have been published meanwhile; the next time it is taken out.
+        }
+        return one.met;
     }
 
-    private void tellWaiting() {
-        Directory now = directory;
-        if (now != null) {
-            waiting.removeIf(one -> {
-                boolean isMet = one.condition.test(now);
-                if (isMet) {
-                    one.met.complete(now);
-                }
-                return isMet;
-            });
+    private void publish(Directory next, long revision) {
+        shown = new Shown(next, revision);
+        waiting.removeIf(this::tell);
+    }
+
+    private boolean tell(Waiting one) {
+        Shown now = shown;
+        if (now != null && one.condition.test(now)) {
+            one.met.complete(now.directory);
         }
+        return one.met.isDone();
     }
 
     @Override
     public void changed(long watchId, WatchEvents events) {
-        Directory before = directory;
-        Directory.Editor editor = new Directory.Editor(before == null ? Directory.EMPTY : before);
+        Shown before = requireNonNull(shown);
+        Directory.Editor editor = new Directory.Editor(before.directory);
         List<RegistryEvent> told = new ArrayList<>();
         for (Event event : events.events()) {
             RegistryEvent one = apply(event, editor);
@@ -137,8 +143,7 @@ final class Index implements WatchListener {
             }
         }
         Directory next = editor.directory();
-        seen = Math.max(seen, next.revision());
-        publish(next);
+        publish(next, Math.max(before.revision, events.isCut() ? 0 : events.revision()));
         if (!waiting.isEmpty()) {
             stream.requestProgress(); // One that was asked for while this came was not answered.
         }
@@ -195,6 +200,7 @@ final class Index implements WatchListener {
     @Override
     public void created(long watchId, long revision) {
         isFollowing = true;
+        stream.requestProgress(); // for those who asked while there was no watcher
     }
 
     @Override
@@ -205,7 +211,7 @@ final class Index implements WatchListener {
 
     @Override
     public void progress(long watchId, long revision) {
-        seen = Math.max(seen, revision);
-        tellWaiting();
+        Shown before = requireNonNull(shown);
+        publish(before.directory, Math.max(before.revision, revision));
     }
 }

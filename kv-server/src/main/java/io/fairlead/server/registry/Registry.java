@@ -272,6 +272,11 @@ public final class Registry {
                         freshness == Freshness.LOCAL ? index() : index().thenCompose(any -> index.reaches(revision)));
     }
 
+    /** All instances, with every change up to a revision that this member's store has; no leader is needed. */
+    public CompletionStage<Directory> directory(Caller caller, KeyRange range, long revision) {
+        return directory(caller, range, Freshness.LOCAL).thenCompose(allowed -> index.reaches(revision));
+    }
+
     /** All instances as they were at a revision. */
     public CompletionStage<Directory> directoryAt(Caller caller, KeyRange range, long revision) {
         return replica.read(
