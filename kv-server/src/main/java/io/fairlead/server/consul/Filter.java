@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 final class Filter {
     private static final Pattern WORD = Pattern.compile(
-            "\\s*(?:(\\()|(\\))|(==|!=)|\"((?:[^\"\\\\]|\\\\.)*+)\"|`([^`]*)`|([^\\s()=!\"`]+(?:\\[\"[^\"]*\"])?))");
+            "\\s*(?:(\\()|(\\))|(==|!=)|\"((?:[^\"\\\\]|\\\\.)*+)\"|`([^`]*)`|([^\\s()=!\"`\\[]+(?:\\[\"[^\"]*\"])?))");
 
     private static final Pattern REPETITION = Pattern.compile("(\\d{1,4}),?}");
     private static final int MOST_WORDS = 500;

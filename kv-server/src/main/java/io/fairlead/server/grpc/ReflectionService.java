@@ -18,7 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** gRPC's server reflection for everything that can be called. <b>Threads:</b> any. */
+/** gRPC's server reflection for etcd's services and gRPC's own. <b>Threads:</b> any. */
 public final class ReflectionService {
     private final Rpcs rpcs;
     private @Nullable ProtoFiles files;
@@ -81,6 +81,8 @@ public final class ReflectionService {
     private ListServiceResponse services() {
         Set<String> names = new LinkedHashSet<>();
         rpcs.all().forEach(rpc -> names.add(rpc.name().substring(0, rpc.name().indexOf('/'))));
+        // Tools ask about all that is listed, and of what other doors serve only parts are described here.
+        names.removeIf(name -> files().declaring(name) == null);
         ListServiceResponse.Builder services = ListServiceResponse.newBuilder();
         names.forEach(name -> services.addService(ServiceResponse.newBuilder().setName(name)));
         return services.build();

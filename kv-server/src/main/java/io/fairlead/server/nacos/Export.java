@@ -95,6 +95,7 @@ final class Export {
         try {
             LoaderOptions options = new LoaderOptions();
             options.setMaxAliasesForCollections(0);
+            options.setAllowDuplicateKeys(false);
             Object read = new Yaml(new SafeConstructor(options)).load(new ByteArrayInputStream(file));
             JsonNode json = InstanceJson.MAPPER.valueToTree(read);
             json.path("metadata")
