@@ -25,7 +25,9 @@ final class SocketDoors implements AutoCloseable {
             ZooKeeperDoor door =
                     new ZooKeeperDoor(replica, services.registry(), signIn, rules.zooKeeper(), ports.loop());
             door.addTo(services.routes());
-            config.besideClients(rules.zooKeeper().port()).forEach(place -> ports.listen(place, door::serve));
+            config.besideClients(rules.zooKeeper().port())
+                    .forEach(place ->
+                            ports.listen(place, channel -> door.serve(channel, () -> SocketPorts.commonName(channel))));
         }
         if (rules.dns().port() != 0) {
             SocketPorts ports = new SocketPorts("dns", Optional.empty(), false);

@@ -65,7 +65,7 @@ public final class ZooKeeperInput {
         write.write()
                 .getOpsList()
                 .forEach(new TreeEdit(
-                        key -> null, 2, TreeRequest.newBuilder().setSession(1).build())::apply);
+                        key -> null, 2, TreeRequest.newBuilder().setSession(1).build(), true)::apply);
         return null;
     }
 

@@ -49,16 +49,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final Queue<ByteBuf> queued = new ArrayDeque<>();
     private Session session = Session.EXPIRED;
     private @Nullable Liveness liveness;
+
+    /** What was waited for, and is yet to be told. */
+    private @Nullable Runnable due;
+
     private int queuedBytes;
     private long received;
     private boolean isWaiting;
     private boolean isServing;
     private boolean isLeaving;
 
-    Connection(Ensemble ensemble, Channel channel) {
+    Connection(Ensemble ensemble, Channel channel, Credentials who) {
         this.ensemble = ensemble;
         this.channel = channel;
-        who = new Credentials(ensemble.replica(), ensemble.signIn(), channel);
+        this.who = who;
         replies = new Replies(channel, ensemble.traffic());
         reads = new Reads(ensemble.mirror(), ensemble.watches(), who, replies);
     }
@@ -129,14 +133,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         isServing = true;
         try {
-            while (!isWaiting && !queued.isEmpty() && channel.isOpen() && channel.isWritable()) {
-                if (liveness == null) {
-                    connect(take());
-                } else if (liveness.mayAnswer(System.nanoTime())) {
-                    next();
-                } else {
+            while (!isWaiting && (due != null || !queued.isEmpty()) && channel.isOpen() && channel.isWritable()) {
+                if (liveness != null && !isLeaving && !liveness.mayAnswer(System.nanoTime())) {
                     liveness.heard();
                     break;
+                }
+                Runnable telling = due;
+                due = null;
+                if (telling != null) {
+                    telling.run();
+                } else if (liveness == null) {
+                    connect(take());
+                } else {
+                    next();
                 }
             }
             channel.config().setAutoRead(queued.size() < MAX_QUEUED && queuedBytes < MAX_QUEUED_BYTES);
@@ -160,11 +169,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         var unused = stage.thenAcceptAsync(
                         result -> {
                             ensemble.traffic().waits.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
-                            if (channel.isOpen()) {
-                                then.accept(result);
-                                isWaiting = false;
-                                serve();
-                            }
+                            due = () -> then.accept(result);
+                            isWaiting = false;
+                            serve();
                         },
                         ensemble.loop())
                 .exceptionallyAsync(
@@ -214,12 +221,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 });
     }
 
-    private boolean isWriteNext() {
-        return !queued.isEmpty() && OpCode.isWrite(queued.element().getInt(Integer.BYTES));
+    private static boolean isWrite(ByteBuf frame) {
+        return OpCode.isWrite(frame.getInt(Integer.BYTES));
     }
 
     private void next() {
-        if (isWriteNext()) {
+        if (isWrite(queued.element())) {
             write();
             return;
         }
@@ -261,13 +268,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .setSession(session.id())
                 .setAttachment(session.attachment())
                 .addAllIdentities(who.identities());
-        for (int bytes = 0; bytes < BATCH_BYTES && isWriteNext(); ) {
-            Write write = Write.read(queued.element().duplicate(), session.id());
+        int bytes = 0;
+        for (ByteBuf frame : queued) {
+            if (bytes >= BATCH_BYTES || !isWrite(frame)) {
+                break;
+            }
+            Write write = Write.read(frame.duplicate(), session.id());
             boolean isAllowed = who.mayWrite(write.write());
             if (!isAllowed && !batch.isEmpty()) {
                 break;
             }
-            bytes += take().readableBytes() + (isAllowed ? 0 : BATCH_BYTES);
+            bytes += isAllowed ? frame.readableBytes() : BATCH_BYTES;
             batch.add(write);
             request.addWrites(write.write());
         }
@@ -282,7 +293,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                                         .setError(Credentials.refusal(failure).code())
                                         .build())),
                 results -> {
-                    for (int i = 0; i < batch.size(); i++) {
+                    for (int i = 0; i < results.size(); i++) { // The others are for the next command.
+                        take();
                         Write write = batch.get(i);
                         TreeWriteResult result = results.get(i);
                         replies.reply(write.xid(), result.getRevision(), out -> write.answer(result, out));
@@ -304,7 +316,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     int outstanding() {
-        return queued.size() + (isWaiting ? 1 : 0);
+        return queued.size();
     }
 
     /** As {@code stat} lists it. */

@@ -13,7 +13,6 @@ import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.server.auth.DeniedException;
-import io.fairlead.server.front.SocketPorts;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -30,6 +29,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -45,11 +45,13 @@ final class Credentials implements Caller {
     private final SignIn signIn;
     private final Channel channel;
     private final String address;
+    private final Supplier<String> commonName;
     private final List<ZnodeAcl> identities = new ArrayList<>();
     private volatile String password = "";
     private volatile String token = "";
 
-    Credentials(Replica replica, SignIn signIn, Channel channel) {
+    Credentials(Replica replica, SignIn signIn, Channel channel, Supplier<String> commonName) {
+        this.commonName = commonName;
         this.replica = replica;
         this.signIn = signIn;
         this.channel = channel;
@@ -151,7 +153,7 @@ final class Credentials implements Caller {
 
     @Override
     public String commonName() {
-        return SocketPorts.commonName(channel);
+        return commonName.get();
     }
 
     @Override

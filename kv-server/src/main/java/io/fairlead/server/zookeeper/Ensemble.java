@@ -1,14 +1,13 @@
 package io.fairlead.server.zookeeper;
 
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.web.SignIn;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
 /** What the connections of this member share. */
 record Ensemble(
         Replica replica,
-        SignIn signIn,
+
         Executor loop,
         Mirror mirror,
         Sessions sessions,

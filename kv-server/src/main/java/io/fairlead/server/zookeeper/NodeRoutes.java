@@ -181,6 +181,7 @@ record NodeRoutes(Replica replica, Mirror mirror, Executor loop) {
         TreeRequest.Builder all = TreeRequest.newBuilder().addAllIdentities(identities(request.caller()));
         ops.forEach(op -> all.addWrites(TreeWrite.newBuilder().addOps(op)));
         return mirror.write(request.caller(), all).thenApply(results -> {
+            Reason.QUOTA_EXCEEDED.unless(results.size() == all.getWritesCount());
             TreeWriteResult last = results.get(results.size() - 1);
             if (last.getError() != 0) {
                 throw new TreeException(Reason.of(last.getError()));

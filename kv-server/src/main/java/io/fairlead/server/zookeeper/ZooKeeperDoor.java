@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ public final class ZooKeeperDoor {
     private final FourLetterWords words;
     private final ServiceNodes services;
     private final Bridge bridge;
+    private final SignIn signIn;
     private volatile boolean haveServicesChanged = true;
     private boolean isAtWork;
     private long ticks;
@@ -47,15 +49,9 @@ public final class ZooKeeperDoor {
         };
         Mirror mirror = new Mirror(
                 replica, loop, new Changes(), () -> List.copyOf(connections).forEach(Connection::close));
+        this.signIn = signIn;
         ensemble = new Ensemble(
-                replica,
-                signIn,
-                loop,
-                mirror,
-                new Sessions(replica, mirror),
-                new WatchTable(),
-                new Traffic(),
-                new HashMap<>());
+                replica, loop, mirror, new Sessions(replica, mirror), new WatchTable(), new Traffic(), new HashMap<>());
         words = new FourLetterWords(ensemble, connections, rules.port());
         services = new ServiceNodes(rules.servicesPath());
         bridge = new Bridge(mirror, registry, services, loop);
@@ -69,9 +65,10 @@ public final class ZooKeeperDoor {
         new NodeRoutes(ensemble.replica(), ensemble.mirror(), ensemble.loop()).addTo(routes);
     }
 
-    /** Serves a new connection. */
-    public void serve(Channel channel) {
-        Connection connection = new Connection(ensemble, channel);
+    /** Serves a new connection; {@code commonName} is the user in its certificate, once it has shown one. */
+    public void serve(Channel channel, Supplier<String> commonName) {
+        Connection connection =
+                new Connection(ensemble, channel, new Credentials(ensemble.replica(), signIn, channel, commonName));
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
         channel.pipeline().addLast(new Frames(word -> words.answer(word, connection.maySeeAll())), connection);

@@ -5,10 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TreeResponse;
+import io.fairlead.kv.proto.TreeWrite;
+import io.fairlead.kv.proto.Znode;
 import io.fairlead.server.Doors;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.web.SignIn;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -206,5 +213,36 @@ class ZooKeeperDoorTest {
                     .contains("[\"a\"]");
             zk.close();
         }
+    }
+
+    @Test
+    void short_writes_to_a_long_node_take_several_commands_and_all_happen(EmbeddedKv kv) throws Exception {
+        ZooKeeper zk = connect(40_000, Doors.leader(kv));
+        zk.create("/long", new byte[1_000_000], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        long before = Doors.leader(kv).server().replica().standing().commitIndex();
+        for (int version = 0; version < 30; version++) {
+            zk.setACL("/long", Ids.OPEN_ACL_UNSAFE, version, (code, path, context, stat) -> {}, null);
+        }
+        assertThat(zk.exists("/long", false).getAversion()).isEqualTo(30);
+        assertThat(Doors.leader(kv).server().replica().standing().commitIndex()).isGreaterThan(before + 4);
+    }
+
+    @Test
+    void a_write_of_a_connection_that_has_lost_its_session_has_no_effect(EmbeddedKv kv) throws Exception {
+        ZooKeeper zk = connect(40_000, Doors.leader(kv));
+        TreeRequest late = TreeRequest.newBuilder()
+                .setSession(zk.getSessionId())
+                .setAttachment(1)
+                .addWrites(TreeWrite.newBuilder().addOps(TreeOps.create("/late", Znode.newBuilder())))
+                .build();
+        KvResult result = Doors.leader(kv)
+                .server()
+                .replica()
+                .write(Caller.SERVER, KvCommand.Kind.TREE, late)
+                .toCompletableFuture()
+                .join();
+        assertThat(TreeResponse.parseFrom(result.body()).getWrites(0).getError())
+                .isEqualTo(KeeperException.Code.SESSIONMOVED.intValue());
+        assertThat(create(zk, "/late", CreateMode.EPHEMERAL)).isEqualTo("/late");
     }
 }

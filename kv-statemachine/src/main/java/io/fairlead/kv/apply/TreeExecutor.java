@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the applier.
  */
 public final class TreeExecutor {
+    private static final int ENOUGH_BYTES = 8 << 20;
+
     private final MvccWriter keys;
     private final LimitTable limits;
     private final LeaseTable leases;
@@ -40,35 +42,51 @@ public final class TreeExecutor {
         leases = store.leases();
     }
 
-    /** Answers with the body of a {@code TreeResponse}, if the command {@code isAwaited}. */
+    /**
+     * Answers with the body of a {@code TreeResponse}, if the command {@code isAwaited}. Writes that have no result in it were not
+     * tried, since those before them were enough for one command.
+     */
     public KvResult execute(TreeRequest request, boolean isAwaited) {
         TreeResponse.Builder response = TreeResponse.newBuilder();
-        for (TreeWrite write : request.getWritesList()) {
-            TreeWriteResult.Builder result = TreeWriteResult.newBuilder();
-            try {
-                requireSession(request);
-                TreeEdit edit = new TreeEdit(this::get, keys.revision() + 1, request);
-                write.getOpsList().forEach(op -> result.addOps(edit.apply(op)));
-                requireRoom(edit);
-                keys.beginWrite();
-                store(edit);
-                keys.endWrite();
-            } catch (TreeException e) {
-                result.setError(e.reason().code());
+        int refusal = refusal(request);
+        long bytes = 0;
+        for (int i = 0; i < request.getWritesCount() && bytes < ENOUGH_BYTES; i++) {
+            TreeWriteResult.Builder result = TreeWriteResult.newBuilder().setError(refusal);
+            if (refusal == 0) {
+                TreeEdit edit = new TreeEdit(this::get, keys.revision() + 1, request, isAwaited);
+                make(request.getWrites(i), edit, result);
+                bytes += edit.bytes();
             }
-            response.addWrites(result.setRevision(keys.revision()));
+            if (isAwaited) {
+                response.addWrites(result.setRevision(keys.revision()));
+            }
         }
-        return isAwaited ? KvResult.of(keys.revision(), response.build().toByteArray()) : KvResult.of(keys.revision());
+        return KvResult.of(keys.revision(), response.build().toByteArray());
+    }
+
+    private void make(TreeWrite write, TreeEdit edit, TreeWriteResult.Builder result) {
+        try {
+            write.getOpsList().forEach(op -> result.addOps(edit.apply(op)));
+            requireRoom(edit);
+        } catch (TreeException e) {
+            result.setError(e.reason().code());
+            return;
+        }
+        keys.beginWrite();
+        store(edit);
+        keys.endWrite();
     }
 
     /** What a client has sent on a connection that it has left must not happen behind what it sends on the next. */
-    private void requireSession(TreeRequest request) {
+    private int refusal(TreeRequest request) {
         long session = request.getSession();
-        if (session != 0) {
-            Reason.SESSION_EXPIRED.unless(
-                    keys.get(TreePaths.session(session).getBytes(UTF_8), 0, false, found) && found.lease() == session);
-            Reason.SESSION_MOVED.unless(found.modRevision() == request.getAttachment());
+        if (session == 0) {
+            return 0;
         }
+        if (!keys.get(TreePaths.session(session).getBytes(UTF_8), 0, false, found) || found.lease() != session) {
+            return Reason.SESSION_EXPIRED.code();
+        }
+        return found.modRevision() == request.getAttachment() ? 0 : Reason.SESSION_MOVED.code();
     }
 
     private void requireRoom(TreeEdit edit) {
@@ -89,7 +107,7 @@ public final class TreeExecutor {
 
     /** The write under way has deleted the keys of a lease: the parents of ephemeral nodes among them change with it. */
     void deleted(List<byte[]> gone) {
-        TreeEdit edit = new TreeEdit(this::get, keys.revision(), TreeRequest.getDefaultInstance());
+        TreeEdit edit = new TreeEdit(this::get, keys.revision(), TreeRequest.getDefaultInstance(), false);
         for (byte[] key : gone) {
             String path = TreePaths.pathOf(key);
             if (path != null) {

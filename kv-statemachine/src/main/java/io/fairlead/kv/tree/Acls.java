@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** ZooKeeper's access lists. Beside its schemes {@code world}, {@code digest} and {@code ip} there is {@code user}: one of the store's. */
 public final class Acls {
-    /** Permissions. */
+    /** To read data and children. */
     public static final int READ = 1;
 
     static final int WRITE = 2;
@@ -27,6 +27,8 @@ public final class Acls {
 
     /** Whom no list keeps out. */
     public static final ZnodeAcl ROOT = identity("user", "root");
+
+    private static final int MAX_ENTRIES = 100;
 
     private static final Pattern NETWORK =
             Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})(?:/([12]?\\d|3[0-2]))?");
@@ -78,7 +80,7 @@ public final class Acls {
         if (given.equals(OPEN)) {
             return List.of();
         }
-        Reason.INVALID_ACL.unless(!given.isEmpty());
+        Reason.INVALID_ACL.unless(!given.isEmpty() && given.size() <= MAX_ENTRIES);
         Set<ZnodeAcl> resolved = new LinkedHashSet<>();
         for (ZnodeAcl entry : given) {
             List<ZnodeAcl> meant = entry.getScheme().equals("auth") ? proved(identities) : List.of(entry);

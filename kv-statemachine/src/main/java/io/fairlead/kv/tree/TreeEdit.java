@@ -22,10 +22,19 @@ import org.jspecify.annotations.Nullable;
  * They are checked in ZooKeeper's order, so that one with two faults gets the same error.
  */
 public final class TreeEdit {
+    /** A short operation can read or write a long node, so what one revision may cost is bounded. */
+    private static final long MAX_READ_BYTES = 256 << 20;
+
+    private static final long MAX_WRITTEN_BYTES = 16 << 20;
+
     private final Stored stored;
     private final long zxid;
     private final TreeRequest request;
     private final Map<String, Optional<MessageLite>> changes = new LinkedHashMap<>();
+
+    private final boolean hasResults;
+    private long readBytes;
+    private long writtenBytes;
 
     /** The keys as they were before. */
     public interface Stored {
@@ -33,8 +42,9 @@ public final class TreeEdit {
         byte @Nullable [] get(String key);
     }
 
-    /** Begins revision {@code zxid}, for whoever has sent {@code request}. */
-    public TreeEdit(Stored stored, long zxid, TreeRequest request) {
+    /** Begins revision {@code zxid}, for whoever has sent {@code request}; results are empty unless it {@code hasResults}. */
+    public TreeEdit(Stored stored, long zxid, TreeRequest request, boolean hasResults) {
+        this.hasResults = hasResults;
         this.stored = stored;
         this.zxid = zxid;
         this.request = request;
@@ -45,12 +55,18 @@ public final class TreeEdit {
         return changes;
     }
 
+    /** How much it has read and written. */
+    public long bytes() {
+        return readBytes + writtenBytes;
+    }
+
     /**
      * Does an operation.
      *
      * @throws TreeException if it is refused; nothing of this edit may be used then
      */
     public TreeOpResult apply(TreeOp op) {
+        Reason.QUOTA_EXCEEDED.unless(readBytes < MAX_READ_BYTES && writtenBytes < MAX_WRITTEN_BYTES);
         Reason.BAD_ARGUMENTS.unless(TreePaths.isValid(op.getSequential() ? op.getPath() + "0" : op.getPath()));
         return switch (op.getType()) {
             case CREATE -> create(op);
@@ -83,7 +99,7 @@ public final class TreeEdit {
                 .setMtime(request.getTimeMillis())
                 .build();
         count(above, siblings.toBuilder().setCreated(siblings.getCreated() + 1).setPresent(siblings.getPresent() + 1));
-        return write(path, node, TreePaths.firstChildren(path, node));
+        return write(path, node, true);
     }
 
     private static String tenDigits(int number) {
@@ -125,7 +141,7 @@ public final class TreeEdit {
         if (op.getNode().hasData()) {
             node.setData(op.getNode().getData());
         }
-        return write(op.getPath(), node.build(), children(op.getPath(), old));
+        return write(op.getPath(), node.build(), false);
     }
 
     private TreeOpResult setAcl(TreeOp op) {
@@ -139,7 +155,7 @@ public final class TreeEdit {
                         .addAllAcl(acl)
                         .setAversion(old.getAversion() + 1)
                         .build(),
-                children(op.getPath(), old));
+                false);
     }
 
     private static void requireVersion(TreeOp op, Znode node) {
@@ -147,13 +163,17 @@ public final class TreeEdit {
         Reason.BAD_VERSION.unless(op.getMzxid() == 0 || op.getMzxid() == node.getMzxid());
     }
 
-    private TreeOpResult write(String path, Znode node, ZnodeChildren children) {
+    private TreeOpResult write(String path, Znode node, boolean isNew) {
         changes.put(TreePaths.NODES + path, Optional.of(node));
+        writtenBytes += node.getSerializedSize();
+        if (!hasResults) {
+            return TreeOpResult.getDefaultInstance();
+        }
         return TreeOpResult.newBuilder()
                 .setPath(path)
                 .setNode(node.toBuilder().clearData().clearAcl())
                 .setDataLength(node.getData().size())
-                .setChildren(children)
+                .setChildren(isNew ? TreePaths.firstChildren(path, node) : children(path, node))
                 .build();
     }
 
@@ -192,6 +212,8 @@ public final class TreeEdit {
             return changes.get(key).orElse(null);
         }
         byte[] value = stored.get(key);
+        // Counts of children are read for results, too, which only one member makes: all must come to the same sum.
+        readBytes += value == null || !key.startsWith(TreePaths.NODES) ? 0 : value.length;
         try {
             return value == null ? null : parser.parseFrom(value);
         } catch (InvalidProtocolBufferException e) {
