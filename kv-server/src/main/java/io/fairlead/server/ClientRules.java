@@ -1,6 +1,5 @@
 package io.fairlead.server;
 
-import io.fairlead.server.ServerConfig.HostPortUrl;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.dns.DnsRules;
 import io.fairlead.server.eureka.EurekaRules;
@@ -37,7 +36,7 @@ public record ClientRules(
         boolean hasJsonGateway,
         Set<String> allowedOrigins,
         Set<String> allowedHosts,
-        List<HostPortUrl> listenMetrics,
+        List<HostPort> listenMetrics,
         Duration slowCall,
         int consolePort,
         EurekaRules eureka,

@@ -37,4 +37,9 @@ public record ClusterMember(String name, List<String> peerUrls, long id) {
             throw new IllegalStateException("every JDK has SHA-1", e);
         }
     }
+
+    /** Where its peers reach it, as host and port. */
+    String address() {
+        return HostPort.parse(peerUrls.get(0)).toString();
+    }
 }

@@ -2,7 +2,6 @@ package io.fairlead.server;
 
 import io.fairlead.kv.comparison.ComparisonTimes;
 import io.fairlead.kv.space.Retention;
-import io.fairlead.server.backup.BackupRules;
 import java.time.Duration;
 import java.util.List;
 

@@ -104,7 +104,11 @@ final class ConfigReader {
                 .distinct()
                 .toList();
         Encryption encryption = TlsReader.read(values, problems);
-        Schemes.checkClients(listenClients, clientRules.listenMetrics(), encryption, problems);
+        Schemes.checkClients(
+                listenClients,
+                clientRules.listenMetrics().stream().map(HostPortUrl::of).toList(),
+                encryption,
+                problems);
         if (!peers.isEmpty()) {
             Schemes.checkPeers(HostPortUrl.of(peers.get(0)), members, encryption, problems);
         }

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /** A member's data directory before anything is opened in it: whether it can be used, and whose it is. */
 final class DataDirectory {
+    /** The Raft group of the store, whose log is below {@code raft/} under this number. */
+    static final long KV_GROUP = 1;
+
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final long LEAST_FREE_BYTES = 256L << 20;
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");

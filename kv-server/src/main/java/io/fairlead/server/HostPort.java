@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param host a name or an address, without brackets; empty for all addresses of this machine
  * @param port 1 to 65535
  */
-record HostPort(boolean isSecure, String host, int port) {
+public record HostPort(boolean isSecure, String host, int port) {
     private static final Set<String> SCHEMES_TO_COME = Set.of("unix", "unixs");
     /** Hosts are not judged by the rules for names: Docker's have underscores, and resolvers know best. */
     private static final Pattern PLACE = Pattern.compile("(?:\\[([^\\]]*)]|([^\\[\\]:/?#@\\s]*)):([0-9]+)");

@@ -35,7 +35,7 @@ final class HttpDoors {
     }
 
     private WebDoor web(WebRoutes routes) {
-        return new WebDoor(routes, signIn, config.maxRequestBytes() + Server.OVERHEAD_BYTES, tracer);
+        return new WebDoor(routes, signIn, config.maxMessageBytes(), tracer);
     }
 
     /** Everything. */

@@ -67,7 +67,7 @@ final class HttpServices implements AutoCloseable {
             Rpcs rpcs) {
         Clock clock = Clock.systemUTC();
         Worker worker = workers.start("registry");
-        Registry registry = new Registry(replica, clock, worker, Server.minTtlSeconds(config), brake);
+        Registry registry = new Registry(replica, clock, worker, config.minTtlSeconds(), brake);
         RegistryMetrics.register(metrics, brake);
         ActiveChecks checks = new ActiveChecks(
                 registry,

@@ -184,9 +184,9 @@ public final class RestoredCluster {
             Path directory)
             throws IOException {
         List<Member> voters = config.members().stream()
-                .map(member -> Member.of(member.id(), Server.address(member)))
+                .map(member -> Member.of(member.id(), member.address()))
                 .toList();
-        ClusterSeed seed = new ClusterSeed(clusterId, config.clusterId(), voters, Server.KV_GROUP);
+        ClusterSeed seed = new ClusterSeed(clusterId, config.clusterId(), voters, DataDirectory.KV_GROUP);
         for (ClusterMember member : members) {
             Path data = directory.resolve("member-" + member.name());
             DataDirectory.prepare(data);

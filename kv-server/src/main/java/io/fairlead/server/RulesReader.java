@@ -49,8 +49,6 @@ import static io.fairlead.server.settings.Setting.ZOOKEEPER_SERVICES_PATH;
 
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.ClusterRules.AutoCompactionMode;
-import io.fairlead.server.ServerConfig.HostPortUrl;
-import io.fairlead.server.backup.BackupRules;
 import io.fairlead.server.checks.CheckGuard;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.dns.DnsRules;
@@ -144,10 +142,9 @@ final class RulesReader {
         if (streams < 1 || streams > MAX_UINT32) {
             problems.add("--max-concurrent-streams is " + streams + ", must be 1 to " + MAX_UINT32);
         }
-        List<HostPortUrl> metrics = !values.isGiven(LISTEN_METRICS_URLS)
+        List<HostPort> metrics = !values.isGiven(LISTEN_METRICS_URLS)
                 ? List.of()
                 : HostPort.parseAll(LISTEN_METRICS_URLS.label(), values.list(LISTEN_METRICS_URLS), problems).stream()
-                        .map(HostPortUrl::of)
                         .distinct()
                         .toList();
         return new ClientRules(

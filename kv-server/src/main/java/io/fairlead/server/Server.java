@@ -77,10 +77,6 @@ import org.slf4j.LoggerFactory;
 /** One member of a cluster: starts its parts in order, and stops them in reverse. */
 public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
-    static final long KV_GROUP = 1;
-    /** Room for what surrounds a client's request, as etcd leaves it. */
-    static final int OVERHEAD_BYTES = 512 * 1024;
-
     private static final Duration MIN_LEADER_PATIENCE = Duration.ofSeconds(1);
 
     private final ServerConfig config;
@@ -174,7 +170,7 @@ public final class Server implements AutoCloseable {
             CompletableFuture<Members> known = new CompletableFuture<>();
             PeerPages peerPages = new PeerPages(
                     config.clusterId(), () -> known.thenApply(Members::list).getNow(List.of()), Version.PAGE);
-            Delays delays = new Delays(new RaftMetrics(registry, KV_GROUP), KV_GROUP);
+            Delays delays = new Delays(new RaftMetrics(registry, DataDirectory.KV_GROUP), DataDirectory.KV_GROUP);
             node = openNode(config, tls.peers(), raft, delays, peerPages, network);
             ClusterFile cluster = ClusterFile.read(config.dataDirectory());
             cluster.keepToken(config.clusterToken());
@@ -182,7 +178,7 @@ public final class Server implements AutoCloseable {
             KvStateMachine machine = KvStateMachine.open(
                     config.dataDirectory().resolve("kv"),
                     KvOptions.forHeap(Runtime.getRuntime().maxMemory()));
-            RaftGroup<KvResult> group = node.openGroup(KV_GROUP, membership, machine);
+            RaftGroup<KvResult> group = node.openGroup(DataDirectory.KV_GROUP, membership, machine);
             opened = group;
             DataDirectory.removeNamesOfOldVersions(config.dataDirectory());
             BiConsumer<Long, String> named = meet(node, group, config);
@@ -190,7 +186,7 @@ public final class Server implements AutoCloseable {
                     group, machine.store(), raft.requestTimeout(), tls.peers().isPresent() ? "https://" : "http://");
             known.complete(members);
             group.addListener(new LeaderLog(group, config.electionTimeout()));
-            group.addListener(new OwnAddress(group, address(config.self())));
+            group.addListener(new OwnAddress(group, config.self().address()));
             introduced.peers().forEach(node::addPeer);
             cluster.forEachName(named);
             node.start();
@@ -249,8 +245,7 @@ public final class Server implements AutoCloseable {
                     tokens,
                     passwords,
                     config.clusterId(),
-                    new EtcdServices.Limits(
-                            config.maxTxnOps(), config.maxRequestBytes() + OVERHEAD_BYTES, minTtlSeconds(config)));
+                    new EtcdServices.Limits(config.maxTxnOps(), config.maxMessageBytes(), config.minTtlSeconds()));
             HealthService health = new HealthService();
             CompletableFuture<Long> led = new CompletableFuture<>();
             health.addTo(rpcs);
@@ -286,14 +281,11 @@ public final class Server implements AutoCloseable {
                             connection -> tls.peers().ifPresent(port -> port.secure(connection))),
                     rpcs);
             GrpcDoor grpc = new GrpcDoor(
-                    rpcs,
-                    config.maxRequestBytes() + OVERHEAD_BYTES,
-                    () -> replica.standing().hasLeader(),
-                    config.electionTimeout());
+                    rpcs, config.maxMessageBytes(), () -> replica.standing().hasLeader(), config.electionTimeout());
             StoreMetrics.register(
                     registry, machine.store(), machine.watches(), config.dataDirectory(), replica::quotaBytes);
             CallMetrics.register(registry, rpcs);
-            Gateway gateway = new Gateway(rpcs, config.maxRequestBytes() + OVERHEAD_BYTES);
+            Gateway gateway = new Gateway(rpcs, config.maxMessageBytes());
             RefusalMetrics.register(
                     registry,
                     replica.refusals(),
@@ -420,7 +412,7 @@ public final class Server implements AutoCloseable {
     }
 
     private static void nameInLog(ServerConfig config) {
-        KnownNames.group(KV_GROUP, "keys");
+        KnownNames.group(DataDirectory.KV_GROUP, "keys");
         config.members().forEach(member -> KnownNames.member(member.id(), member.name()));
         KnownNames.member(config.self().id(), config.name());
     }
@@ -437,7 +429,7 @@ public final class Server implements AutoCloseable {
                     && group.configuration().members().stream().anyMatch(member -> member.id() == id);
             config.members().stream()
                     .filter(member -> isPeer && member.name().equals(name) && member.id() != id)
-                    .forEach(member -> node.addPeer(id, address(member)));
+                    .forEach(member -> node.addPeer(id, member.address()));
         };
     }
 
@@ -458,7 +450,7 @@ public final class Server implements AutoCloseable {
                 .heartbeatInterval(config.heartbeatInterval())
                 .electionTimeout(config.electionTimeout())
                 .leaderPatience(leaderPatience(config))
-                .maxEntryBytes(Math.max(usual.maxEntryBytes(), config.maxRequestBytes() + OVERHEAD_BYTES))
+                .maxEntryBytes(Math.max(usual.maxEntryBytes(), config.maxMessageBytes()))
                 .maxPendingBytes(Math.min(usual.maxPendingBytes(), memory / 4))
                 .maxUncommittedBytes(Math.min(usual.maxUncommittedBytes(), memory / 4))
                 .logCacheBytes(Math.min(usual.logCacheBytes(), memory / 8))
@@ -488,11 +480,6 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** A lease must outlive a change of leader; etcd's shortest, with its own timeouts, is two seconds. */
-    static long minTtlSeconds(ServerConfig config) {
-        return Math.max(2, (config.electionTimeout().toMillis() * 3 / 2 + 999) / 1000);
-    }
-
     private static RaftNode openNode(
             ServerConfig config,
             Optional<TlsPort> tls,
@@ -504,7 +491,7 @@ public final class Server implements AutoCloseable {
                         config.clusterId(),
                         config.self().id(),
                         config.listenPeer().toString())
-                .advertisedAddress(address(config.self()))
+                .advertisedAddress(config.self().address())
                 .guests(pages);
         tls.ifPresent(port -> wire.tls(port.betweenMembers()));
         return RaftNode.builder()
@@ -523,13 +510,9 @@ public final class Server implements AutoCloseable {
                 config.joining() || !config.members().contains(config.self())
                         ? List.of()
                         : config.members().stream()
-                                .map(member -> io.fairlead.raft.message.Member.of(member.id(), address(member)))
+                                .map(member -> io.fairlead.raft.message.Member.of(member.id(), member.address()))
                                 .toList();
         return new Membership(voters, List.of());
-    }
-
-    static String address(ClusterMember member) {
-        return HostPort.parse(member.peerUrls().get(0)).toString();
     }
 
     private static Throwable distrustStore(Path dataDirectory) {

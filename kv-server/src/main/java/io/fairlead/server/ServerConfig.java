@@ -52,18 +52,8 @@ public record ServerConfig(
         AuthRules auth,
         Encryption encryption) {
 
-    /**
-     * Settings from options, as the command line of {@code bin/kv-server} has them.
-     *
-     * @throws StartException if one is wrong, or they only ask for help; the message says which
-     */
-    public static ServerConfig parse(String... options) {
-        ServerConfig config = Settings.read(options, Map.of());
-        if (config == null) {
-            throw new StartException("these options start no server: " + String.join(" ", options));
-        }
-        return config;
-    }
+    /** Room for what surrounds a client's request, as etcd leaves it. */
+    private static final int OVERHEAD_BYTES = 512 * 1024;
 
     /** Settings with watchers hearing of progress every ten minutes. */
     public ServerConfig(
@@ -100,6 +90,21 @@ public record ServerConfig(
                 ClientRules.DEFAULTS,
                 AuthRules.DEFAULTS,
                 Encryption.DEFAULTS);
+    }
+
+    /** The largest request with all that surrounds it. */
+    int maxMessageBytes() {
+        return maxRequestBytes + OVERHEAD_BYTES;
+    }
+
+    /** A lease must outlive a change of leader; etcd's shortest, with its own timeouts, is two seconds. */
+    long minTtlSeconds() {
+        return Math.max(2, (electionTimeout.toMillis() * 3 / 2 + 999) / 1000);
+    }
+
+    /** {@return where the pages about health and metrics are served, and nothing else} */
+    public List<HostPortUrl> listenMetrics() {
+        return clients.listenMetrics().stream().map(HostPortUrl::of).distinct().toList();
     }
 
     /** Where clients of Eureka are served, and nobody else. */

@@ -15,10 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns what a user said into a configuration. What it says of the log counts from here on, for warnings as well. */
-final class Settings {
+public final class Settings {
     private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
 
     private Settings() {}
+
+    /**
+     * Settings from options, as the command line of {@code bin/kv-server} has them.
+     *
+     * @throws StartException if one is wrong, or they only ask for help; the message says which
+     */
+    public static ServerConfig parse(String... options) {
+        ServerConfig config = read(options, Map.of());
+        if (config == null) {
+            throw new StartException("these options start no server: " + String.join(" ", options));
+        }
+        return config;
+    }
 
     /** Reads the settings of {@code bin/kv-server}. */
     static @Nullable ServerConfig read(String[] arguments, Map<String, String> environment) {

@@ -22,8 +22,7 @@ record TlsPorts(Optional<TlsPort> clients, Optional<TlsPort> peers) {
      */
     static TlsPorts open(ServerConfig config) {
         Path own = config.dataDirectory().resolve("fixtures"); // where etcd has those that it makes
-        List<HostPortUrl> clients = Stream.of(
-                        config.listenClients(), config.clients().listenMetrics())
+        List<HostPortUrl> clients = Stream.of(config.listenClients(), config.listenMetrics())
                 .flatMap(Collection::stream)
                 .filter(HostPortUrl::isSecure)
                 .toList();

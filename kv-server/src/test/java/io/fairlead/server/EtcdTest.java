@@ -92,7 +92,7 @@ class EtcdTest {
                         + " --listen-metrics-urls=http://127.0.0.1:2381 --listen-peer-urls=http://10.0.0.1:2380"
                         + " --name=m1 --snapshot-count=10000 --feature-gates=CompactHashCheck=true");
 
-        assertThat(config.clients().listenMetrics()).hasToString("[127.0.0.1:2381]");
+        assertThat(config.listenMetrics()).hasToString("[127.0.0.1:2381]");
         assertThat(config.watchProgressInterval()).hasSeconds(5);
         assertThat(config.rules().checksAtStart()).isTrue();
         assertThat(config.rules().comparesCompactions()).isTrue();

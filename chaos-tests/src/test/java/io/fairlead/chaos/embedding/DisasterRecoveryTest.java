@@ -62,7 +62,7 @@ class DisasterRecoveryTest {
         }
     }
 
-    /** B150: the recovered set and the old one never meet, although the old members are a majority of what they know. */
+    /** The recovered set and the old one never meet, although the old members are a majority of what they know. */
     @Test
     void the_survivor_goes_on_and_old_members_that_return_do_not_disturb_it() throws Exception {
         try (CounterNodes nodes = afterTheDisaster()) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** B131: a snapshot that is far larger than the memory of who writes, sends, receives and restores it. */
+/** A snapshot that is far larger than the memory of who writes, sends, receives and restores it. */
 @Timeout(240)
 class LargeSnapshotTest {
     private static final long MEBIBYTES = Long.getLong("mebibytes", 512);

@@ -2,6 +2,7 @@ package io.fairlead.spring;
 
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
+import io.fairlead.server.Settings;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.LocalKv;
@@ -42,7 +43,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private static ClusterMember ofCluster(Map<String, String> options) {
-        ServerConfig config = ServerConfig.parse(flags(options));
+        ServerConfig config = Settings.parse(flags(options));
         Server server = Server.start(config);
         List<URI> endpoints =
                 config.advertiseClientUrls().stream().map(URI::create).toList();

@@ -8,6 +8,7 @@ import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
+import io.fairlead.server.BackupRules;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

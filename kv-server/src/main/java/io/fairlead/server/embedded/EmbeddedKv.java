@@ -1,6 +1,7 @@
 package io.fairlead.server.embedded;
 
 import io.fairlead.server.ServerConfig;
+import io.fairlead.server.Settings;
 import io.fairlead.server.StartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -155,7 +156,7 @@ public final class EmbeddedKv implements AutoCloseable {
                         }
                     });
             arguments.addAll(options);
-            return ServerConfig.parse(arguments.toArray(String[]::new));
+            return Settings.parse(arguments.toArray(String[]::new));
         }
     }
 

@@ -68,11 +68,19 @@ public final class FrontEnd implements AutoCloseable {
             SidePorts... doors) {
         Optional<ClientTls> clients = tls.map(
                 port -> new ClientTls(port, config.encryption().clients().needsCertificates()));
-        return open(config.listenClients(), config.clients(), clients, grpcDoor, pages, metrics, doors);
+        return open(
+                config.listenClients(),
+                config.clients(),
+                clients,
+                grpcDoor,
+                pages,
+                new SidePorts(config.listenMetrics(), metrics),
+                doors);
     }
 
     static FrontEnd open(List<HostPortUrl> addresses, GrpcDoor grpcDoor, Handler<HttpServerRequest> pages) {
-        return open(addresses, ClientRules.DEFAULTS, Optional.empty(), grpcDoor, pages, pages);
+        return open(
+                addresses, ClientRules.DEFAULTS, Optional.empty(), grpcDoor, pages, new SidePorts(List.of(), pages));
     }
 
     private static FrontEnd open(
@@ -81,7 +89,7 @@ public final class FrontEnd implements AutoCloseable {
             Optional<ClientTls> tls,
             GrpcDoor grpcDoor,
             Handler<HttpServerRequest> pages,
-            Handler<HttpServerRequest> metrics,
+            SidePorts metrics,
             SidePorts... doors) {
         int loops = loops();
         Vertx vertx = PlainPorts.watched(Vertx.builder()
@@ -93,7 +101,7 @@ public final class FrontEnd implements AutoCloseable {
         FrontEnd frontEnd = new FrontEnd(vertx, grpcDoor);
         Handler<HttpServerRequest> http =
                 HostCheck.before(rules.allowedHosts(), request -> dispatch(request, grpcWeb, pages));
-        List<SidePorts> sides = new ArrayList<>(List.of(new SidePorts(rules.listenMetrics(), metrics)));
+        List<SidePorts> sides = new ArrayList<>(List.of(metrics));
         for (SidePorts door : doors) {
             sides.add(new SidePorts(door.places(), HostCheck.before(rules.allowedHosts(), door.pages())));
         }

@@ -1,4 +1,4 @@
-package io.fairlead.server.backup;
+package io.fairlead.server;
 
 import java.time.Duration;
 
