@@ -207,6 +207,7 @@ class EurekaClientsTest {
 
         second.program.stop();
         awaitFound(first, first.name);
+        cluster.restartKilled(); // A client that knows one address may be given this one.
         Peer third = kind.start(cluster, service, FreePort.next());
         awaitFound(first, first.name, third.name);
         third.program.kill();
