@@ -37,6 +37,7 @@ public final class Member {
     private @Nullable Volume volume;
     private boolean paused;
     private boolean mayEnd = true;
+    private boolean isDamaged;
     private int collapses;
     private boolean retired;
 
@@ -148,7 +149,7 @@ public final class Member {
         command.addAll(List.of("--initial-cluster-state", initialState, "--initial-cluster", initialCluster));
         command.addAll(options);
         noteCollapse();
-        mayEnd = false;
+        mayEnd = isDamaged;
         paused = false;
         Files.createDirectories(disk);
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -173,6 +174,11 @@ public final class Member {
     /** Says that it is right for it to end by itself, until its next start. */
     public synchronized void mayEnd() {
         mayEnd = true;
+    }
+
+    /** Says whether its files are damaged: then it is right for it to refuse each start, whoever starts it. */
+    public synchronized void setDamaged(boolean damaged) {
+        isDamaged = damaged;
     }
 
     /** How often it was found to have ended by itself, though nothing gave it a reason. */

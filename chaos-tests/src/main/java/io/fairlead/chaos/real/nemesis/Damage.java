@@ -32,6 +32,7 @@ final class Damage implements Nemesis {
         Member chosen =
                 cluster.expendable().get(random.nextInt(cluster.expendable().size()));
         chosen.kill();
+        chosen.setDamaged(true);
         damaged.add(chosen);
         List<Path> files = filesOf(chosen);
         if (files.isEmpty()) {
@@ -72,7 +73,7 @@ final class Damage implements Nemesis {
         for (Member member : damaged) {
             member.hasEnvironment(COMPARES);
             member.start();
-            member.mayEnd();
+            member.setDamaged(false);
             Condition isDecided = () -> member.isServing() || !member.isRunning();
             if (!isDecided.holdsWithin(PATIENCE) || !member.isRunning()) {
                 Replacement.replace(cluster, member);

@@ -1,0 +1,27 @@
+package io.fairlead.chaos.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemberTest {
+    /** Another fault that is healed first starts the member, too. */
+    @ParameterizedTest
+    @CsvSource({"true,0", "false,1"})
+    void a_refused_start_is_a_collapse_unless_files_were_damaged(
+            boolean isDamaged, int collapses, @TempDir Path directory) throws Exception {
+        Member member = new Member("n1", directory, Program.ofThisBuild().with("--no-such-option"));
+        member.setDamaged(isDamaged);
+        member.start();
+        Condition hasEnded = () -> !member.isRunning();
+        assertThat(hasEnded.holdsWithin(Duration.ofMinutes(1))).isTrue();
+
+        member.kill();
+
+        assertThat(member.collapses()).isEqualTo(collapses);
+    }
+}
