@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.server.registry.InstanceJson;
+import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.web.Content;
 import io.fairlead.server.web.Fields;
 import io.fairlead.server.web.WebAnswer;
@@ -18,7 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Keys over HTTP, and transactions about them. */
@@ -67,16 +68,16 @@ final class KeyRoutes {
             throw new WebException(400, "Missing key name");
         }
         Wait wait = Wait.of(query);
-        Supplier<CompletionStage<Found>> read = () -> keys.read(
+        Function<Freshness, CompletionStage<Found>> read = freshness -> keys.read(
                 request.caller(),
                 List.of(step(isPrefix ? "get-tree" : "get", key)),
-                wait.freshness(),
+                freshness,
                 table -> find(table, query, key, isPrefix));
         if (wait.index() == 0) {
-            return read.get().thenApply(found -> ConsulAnswers.at(found.index, found.answer));
+            return read.apply(wait.freshness()).thenApply(found -> ConsulAnswers.at(found.index, found.answer));
         }
         return waiting.revision(request.caller(), wait)
-                .thenCompose(present -> read.get())
+                .thenCompose(present -> read.apply(Freshness.LOCAL))
                 .thenCompose(first -> {
                     if (wait.index() > first.revision) {
                         return ConsulAnswers.at(first.index, first.answer).now();
@@ -84,7 +85,7 @@ final class KeyRoutes {
                     // Where nothing has changed since, history need not be looked through, and may be gone.
                     long known = first.index > wait.index() ? wait.index() : first.revision;
                     return waiting.until(request.caller(), wait, names.watched(key, isPrefix), known + 1)
-                            .thenCompose(end -> read.get()
+                            .thenCompose(end -> read.apply(wait.freshness())
                                     .thenApply(found -> ConsulAnswers.at(
                                             end == Waiting.End.NOTHING ? wait.index() : found.index, found.answer)));
                 });

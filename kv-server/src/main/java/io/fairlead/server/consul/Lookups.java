@@ -149,9 +149,7 @@ final class Lookups {
 
     private CompletionStage<WebAnswer> answer(
             WebRequest request, KeyRange range, Wait wait, Waiting.End end, Function<Directory, WebAnswer> answer) {
-        // Behind a change it is newer than the question, so no quorum need be asked again.
-        return waiting.revision(request.caller(), end == Waiting.End.CHANGED ? Freshness.LOCAL : wait.freshness())
-                .thenCompose(present -> registry.directory(request.caller(), range, present))
+        return registry.directory(request.caller(), range, wait.freshness())
                 .thenApply(now -> ConsulAnswers.at(
                         end == Waiting.End.NOTHING ? wait.index() : now.revision(), kept(request, now, answer)));
     }
@@ -372,7 +370,7 @@ final class Lookups {
     private CompletionStage<WebAnswer> serviceUnlike(WebRequest request, Wait wait) {
         long began = System.nanoTime();
         return waiting.revision(request.caller(), wait)
-                .thenCompose(present -> registry.directory(request.caller(), ALL, present)
+                .thenCompose(present -> registry.directory(request.caller(), ALL, Freshness.LINEARIZABLE)
                         .thenCompose(directory -> {
                             WebAnswer answer = ConsulAnswers.at(
                                     directory.revision(), kept(request, directory, same -> service(request, same)));

@@ -1,25 +1,31 @@
 package io.fairlead.server.consul;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for keys to change, as blocking queries do.
@@ -34,7 +40,8 @@ final class Waiting {
     private final long startNanos = System.nanoTime();
     private final AtomicLong number = new AtomicLong();
     private final AtomicBoolean isTicking = new AtomicBoolean();
-    private final ConcurrentNavigableMap<Deadline, Watcher> waiting = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<Deadline, Waiter> waiting = new ConcurrentSkipListMap<>();
+    private final Map<Awaited, Watcher> watchers = new ConcurrentHashMap<>();
 
     /** Whether something has changed within the client's patience. */
     enum End {
@@ -52,34 +59,41 @@ final class Waiting {
      * be waited for in vain.
      */
     CompletionStage<Long> revision(Caller caller, Wait wait) {
-        return revision(caller, wait.freshness())
+        // Who is going to wait asks a quorum when it wakes, together with all the others.
+        boolean asksLater = wait.index() > 0 && replica.standing().hasLeader();
+        return revision(caller, asksLater ? Freshness.LOCAL : wait.freshness())
                 .thenCompose(present -> present >= wait.index()
                         ? CompletableFuture.completedFuture(present)
                         : revision(caller, Freshness.LINEARIZABLE)); // This member may not be so far yet.
     }
 
-    CompletionStage<Long> revision(Caller caller, Freshness freshness) {
+    private CompletionStage<Long> revision(Caller caller, Freshness freshness) {
         return replica.read(caller, Need.USER, freshness, Length.SHORT, KvStore::currentRevision);
     }
 
     /** Completes when something happens to a key of {@code ranges} at a revision from {@code from} on, or patience is over. */
     CompletionStage<End> until(Caller caller, Wait wait, List<KeyRange> ranges, long from) {
-        Watcher watcher = new Watcher(
-                new Deadline(System.nanoTime() - startNanos + wait.patience().toNanos(), number.incrementAndGet()));
-        waiting.put(watcher.deadline, watcher);
+        Waiter waiter = new Waiter(
+                new Deadline(System.nanoTime() - startNanos + wait.patience().toNanos(), number.incrementAndGet()),
+                Awaited.of(ranges, from));
+        watchers.compute(waiter.awaited, (awaited, present) -> {
+            Watcher watcher = present == null ? new Watcher(awaited, ranges) : present;
+            watcher.waiters.add(waiter);
+            waiting.put(waiter.deadline, waiter);
+            return watcher;
+        });
         if (isTicking.compareAndSet(false, true)) {
             worker.schedule(TICK_NANOS, this::tick);
         }
-        caller.whenGivenUp(() -> watcher.end(End.NOTHING));
-        watcher.begin(ranges, from);
-        return watcher.over;
+        caller.whenGivenUp(() -> worker.execute(() -> waiter.end(End.NOTHING)));
+        return waiter.over;
     }
 
     /** Ends those whose time is over; as long as anybody waits. */
     private void tick() {
         long now = System.nanoTime() - startNanos;
         while (true) {
-            Map.Entry<Deadline, Watcher> first = waiting.firstEntry();
+            Map.Entry<Deadline, Waiter> first = waiting.firstEntry();
             if (first == null || first.getKey().nanos > now) {
                 break;
             }
@@ -100,69 +114,87 @@ final class Waiting {
         }
     }
 
-    private final class Watcher implements WatchListener {
-        private final Deadline deadline;
-        private final CompletableFuture<End> over = new CompletableFuture<>();
-        private final CompletableFuture<WatchStream> stream = new CompletableFuture<>();
-
-        Watcher(Deadline deadline) {
-            this.deadline = deadline;
-        }
-
-        void begin(List<KeyRange> ranges, long from) {
-            WatchStream opened = replica.watch(Caller.SERVER, this);
+    /** What is waited for: the first change of some ranges from a revision on. */
+    private record Awaited(List<ByteString> bounds, long from) {
+        static Awaited of(List<KeyRange> ranges, long from) {
+            List<ByteString> bounds = new ArrayList<>();
             for (KeyRange range : ranges) {
-                opened.create(WatchSpec.of(range, from));
+                bounds.add(KeyTable.startOf(range));
+                bounds.add(range.isSingle() ? ByteString.EMPTY : KeyTable.endOf(range));
             }
-            stream.complete(opened);
+            return new Awaited(bounds, from);
+        }
+    }
+
+    /** One query. */
+    private final class Waiter {
+        private final Deadline deadline;
+        private final Awaited awaited;
+        private final CompletableFuture<End> over = new CompletableFuture<>();
+
+        Waiter(Deadline deadline, Awaited awaited) {
+            this.deadline = deadline;
+            this.awaited = awaited;
         }
 
+        /** On the worker. */
         void end(End how) {
             if (waiting.remove(deadline) != null) {
-                var unused = stream.thenAccept(WatchStream::close);
-                worker.execute(() -> over.complete(how)); // Others wait for whoever tells of changes.
+                watchers.computeIfPresent(awaited, (same, watcher) -> watcher.without(this));
+                over.complete(how);
             }
         }
+    }
 
-        @Override
-        public boolean isReady() {
-            return true;
+    /** One watcher of the store for all who wait for the same. Who they are changes only within the map's {@code compute}. */
+    private final class Watcher implements ChangeListener {
+        private final Set<Waiter> waiters = new HashSet<>();
+        private final Awaited awaited;
+        private final WatchStream stream;
+
+        Watcher(Awaited awaited, List<KeyRange> ranges) {
+            this.awaited = awaited;
+            stream = replica.watch(Caller.SERVER, this);
+            ranges.forEach(range -> stream.create(WatchSpec.of(range, awaited.from)));
+        }
+
+        @Nullable Watcher without(Waiter waiter) {
+            waiters.remove(waiter);
+            if (!waiters.isEmpty()) {
+                return this;
+            }
+            stream.close();
+            return null;
+        }
+
+        /** Not on this thread: others wait for whoever tells of changes. */
+        private void wakeAll() {
+            worker.execute(() -> {
+                watchers.compute(awaited, (same, present) -> present == this ? null : present);
+                stream.close();
+                waiters.forEach(waiter -> waiter.end(End.CHANGED));
+            });
         }
 
         @Override
         public void changed(long watchId, WatchEvents events) {
-            end(End.CHANGED);
+            wakeAll();
         }
 
         /** The index is older than what is kept: whatever there is now is news. */
         @Override
         public void compacted(long watchId, long compactedRevision) {
-            end(End.CHANGED);
+            wakeAll();
         }
 
         @Override
         public void abandoned() {
-            end(End.CHANGED);
+            wakeAll();
         }
 
         @Override
         public void refused(Refusal refusal, long revision) {
-            end(End.CHANGED);
-        }
-
-        @Override
-        public void created(long watchId, long revision) {
-            // Now it is waited for.
-        }
-
-        @Override
-        public void cancelled(long watchId, long revision) {
-            // The client has its answer.
-        }
-
-        @Override
-        public void progress(long watchId, long revision) {
-            // Nobody has asked.
+            wakeAll();
         }
     }
 }
