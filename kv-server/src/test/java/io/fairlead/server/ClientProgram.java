@@ -55,7 +55,8 @@ final class ClientProgram implements AutoCloseable {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
-                .untilAsserted(() -> assertThat(lines).as(command.toString()).containsSequence(expected));
+                .untilAsserted(
+                        () -> assertThat(lines).as("%s, %s", command, process).containsSequence(expected));
     }
 
     /** Asks it to end. */

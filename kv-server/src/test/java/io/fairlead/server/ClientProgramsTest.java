@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.DeleteOption;
+import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,7 +95,9 @@ class ClientProgramsTest {
     private void keepsServicesLocksAndElectionsWhenTheLeaderDies(ProcessCluster cluster, Roles roles) throws Exception {
         try (Client client = cluster.client()) {
             client.getKVClient()
-                    .delete(bytes("t/"), DeleteOption.builder().isPrefix(true).build())
+                    .delete(
+                            bytes("\0"),
+                            DeleteOption.builder().withRange(bytes("\0")).build())
                     .get(60, TimeUnit.SECONDS);
         }
         ClientProgram watcher = start(cluster, roles, "watch", "t/");
@@ -108,6 +111,11 @@ class ClientProgramsTest {
         elected.awaitLines("one");
         ClientProgram candidate = start(cluster, roles, "elect", "t/boss", "two");
 
+        // etcdctl ends if the member dies that it is just asking for a lease, or for its place in the line.
+        awaitWaiting(cluster, "t/boss/");
+        if (roles.command(List.of("lock", "")).get(0).equals("etcdctl")) {
+            awaitWaiting(cluster, "t/lock/");
+        }
         cluster.kill(cluster.leader());
         awaitExpiryOfWhatIsNotRenewed(cluster, watcher);
 
@@ -147,6 +155,26 @@ class ClientProgramsTest {
                     }
                     return watcher.lines().contains("t/begin");
                 });
+    }
+
+    private static void awaitWaiting(ProcessCluster cluster, String line) {
+        try (Client client = cluster.client()) {
+            Awaitility.await("a second one stands in " + line)
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> client
+                                    .getKVClient()
+                                    .get(
+                                            bytes("\0"),
+                                            GetOption.builder()
+                                                    .withRange(bytes("\0"))
+                                                    .build())
+                                    .get(10, TimeUnit.SECONDS)
+                                    .getKvs()
+                                    .stream()
+                                    .filter(found -> found.getKey().toString().contains(line))
+                                    .count()
+                            == 2);
+        }
     }
 
     private static void awaitFirstLine(ClientProgram program) {
