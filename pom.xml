@@ -30,6 +30,9 @@
   </modules>
 
   <properties>
+    <!-- Tests run little twice, so the optimising compiler would take a core and give nothing back. Half of them wait. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
+    <forkCount>2</forkCount>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp> <!-- makes builds reproducible; the release date -->
@@ -247,7 +250,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>-XX:+EnableDynamicAgentLoading</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading -Dfork=${surefire.forkNumber} ${test.jvm}</argLine>
           <properties>
             <configurationParameters>
               jqwik.database = target/jqwik-database

@@ -44,13 +44,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Simulations are one thread each and make much garbage: as in bin/chaos. -->
-          <argLine>-XX:+EnableDynamicAgentLoading -XX:+UseParallelGC</argLine>
-        </configuration>
-      </plugin>
-      <plugin>
         <!-- As in raft-core: the test kit, and the simulations behind it, have javadoc that is complete and holds together. -->
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Seeds are worth what they cost: warns when simulating gets slow, and is red when it is hardly of use any more. */
+@EnabledIfSystemProperty(
+        named = "speed",
+        matches = "true",
+        disabledReason = "wants a quiet machine: -Dspeed -Dtest.jvm=")
 class SimulationSpeedTest {
     private static final double WANTED_EVENTS = 1_000_000;
     private static final double WANTED_REAL_TIMES = 1_000;

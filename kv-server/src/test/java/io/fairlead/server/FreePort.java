@@ -11,8 +11,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * (from 32768 on Linux, from 49152 elsewhere): one of these could take the place of a member that is down.
  */
 public final class FreePort {
-    private static final int FIRST = 15_000;
-    private static final int COUNT = 17_000;
+    private static final int COUNT = 4_000;
+
+    /** JVMs that run tests side by side have their own each. */
+    private static final int FIRST = 15_000 + Integer.getInteger("fork", 0) % 4 * COUNT;
+
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 

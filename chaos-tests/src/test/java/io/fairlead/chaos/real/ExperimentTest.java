@@ -3,29 +3,29 @@ package io.fairlead.chaos.real;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fairlead.chaos.FreshSeeds;
 import io.fairlead.chaos.real.nemesis.Nemeses;
 import io.fairlead.chaos.real.workload.Workloads;
 import io.fairlead.chaos.report.ExperimentSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Real members, real clients, and things break: {@code bin/chaos run} in small, with two faults that a seed has drawn for
- * each thing that clients do. {@code -Dworkload=register} tries one of them, {@code -Dseed=N} does the same again.
+ * each thing that clients do. {@code -Dworkload=register} tries one of them, {@code -Dseed=N} draws others.
  */
 class ExperimentTest {
-    private static final long SEED = Long.getLong("seed", FreshSeeds.start());
+    private static final long SEED = Long.getLong("seed", 1);
 
     /** Another round begins until then. */
     private static final Duration DURATION = Duration.ofSeconds(5);
@@ -44,12 +44,14 @@ class ExperimentTest {
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Workloads.class)));
     }
 
-    private static Map<String, Nemesis> two(long seed) {
+    /** Dealt like cards, so that none comes twice before all have come. */
+    private static Map<String, Nemesis> two(Workloads workload) {
         List<Nemeses> all = new ArrayList<>(EnumSet.complementOf(EnumSet.copyOf(LEFT_OUT)));
-        SplittableRandom random = new SplittableRandom(seed);
+        Collections.shuffle(all, new Random(SEED));
+        int first = 2 * List.of(Workloads.values()).indexOf(workload);
         Map<String, Nemesis> drawn = new LinkedHashMap<>();
-        for (int i = 0; i < 2; i++) {
-            Nemeses nemesis = all.remove(random.nextInt(all.size()));
+        for (int i = first; i < first + 2; i++) {
+            Nemeses nemesis = all.get(i % all.size());
             drawn.put(nemesis.toString(), nemesis.create());
         }
         return drawn;
@@ -59,7 +61,7 @@ class ExperimentTest {
     @MethodSource("workloads")
     void clients_see_what_can_be_whatever_breaks(Workloads workload) throws Exception {
         long seed = SEED + workload.toString().hashCode();
-        Map<String, Nemesis> nemeses = two(seed);
+        Map<String, Nemesis> nemeses = two(workload);
         Program program = Program.ofThisBuild().with(PATIENT);
 
         Report report =
