@@ -64,6 +64,11 @@ final class ClusterFile {
         return text.replaceAll("\\R", " ");
     }
 
+    /** Tells if a member has been heard of under this name. */
+    synchronized boolean calls(long member, String name) {
+        return oneLine(name).equals(names.get(member));
+    }
+
     synchronized void forEachName(BiConsumer<Long, String> action) {
         names.forEach(action);
     }

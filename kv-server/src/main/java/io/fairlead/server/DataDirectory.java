@@ -286,15 +286,20 @@ final class DataDirectory {
         String address = members.member(known.memberId())
                 .map(member -> "http://" + member.address())
                 .orElse("");
+        String token = options.clusterToken();
+        ClusterFile cluster = ClusterFile.read(path);
+        // What can be read of a damaged log may end before this member was added.
+        if (address.isEmpty() && cluster.isOf(token).orElse(false) && cluster.calls(known.memberId(), options.name())) {
+            return options.of(known.clusterId(), known.memberId());
+        }
         if (known.memberId() != wanted && members.contains(wanted)) {
             throw new StartException("the data directory " + path + " belongs to the member at " + address
                     + ", not to '" + options.name() + "' at " + options.self().peerUrls()
                     + ": give each member its own --data-dir");
         }
-        String token = options.clusterToken();
+
         boolean isOfThisCluster = known.memberId() == wanted
-                || ClusterFile.read(path)
-                        .isOf(token)
+                || cluster.isOf(token)
                         .orElse(ClusterMember.of("", List.of(address), token).id() == known.memberId());
         if (members.members().isEmpty() || !isOfThisCluster) {
             return options; // Refused when the node is opened.

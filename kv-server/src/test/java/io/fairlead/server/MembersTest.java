@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.cluster.Member;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -197,6 +199,44 @@ class MembersTest {
 
             assertThat(Files.readString(cluster.logFile(0)).substring((int) before))
                     .doesNotContain("looks for member");
+        }
+    }
+
+    /** Its id is not the one that its options make, and the log that would say who it is cannot be read. */
+    @Test
+    void one_that_was_added_later_is_refilled_when_its_log_is_damaged() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
+            cluster.startAll();
+            replace(cluster, 2);
+            try (Client client = cluster.client(2)) {
+                for (int i = 0; i < 20; i++) {
+                    client.getKVClient()
+                            .put(bytes("k" + i), bytes("value " + i))
+                            .get(30, TimeUnit.SECONDS);
+                }
+            }
+            assertThat(cluster.stop(2)).isZero();
+            try (Stream<Path> files = Files.list(cluster.dataDirectory(2).resolve("raft/1/log"))) {
+                for (Path file : files.toList()) {
+                    Files.writeString(
+                            file,
+                            Files.readString(file, StandardCharsets.ISO_8859_1).replace("127.0.0.1", "127.0.0.2"),
+                            StandardCharsets.ISO_8859_1);
+                }
+            }
+
+            cluster.join(2, 0, 1, 2);
+
+            cluster.awaitServing(2);
+            try (Client client = cluster.client(2)) {
+                assertThat(client.getKVClient()
+                                .get(bytes("k7"))
+                                .get(30, TimeUnit.SECONDS)
+                                .getKvs()
+                                .get(0)
+                                .getValue())
+                        .isEqualTo(bytes("value 7"));
+            }
         }
     }
 }
