@@ -24,6 +24,9 @@ class CrashTest {
     private static final int KILLS = 5;
 
     @TempDir
+    Path temporary;
+
+    @TempDir
     Path directory;
 
     @Test
@@ -68,6 +71,7 @@ class CrashTest {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
+                        "-Djava.io.tmpdir=" + temporary,
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
@@ -86,6 +90,7 @@ class CrashTest {
             child.destroyForcibly();
         }
         child.waitFor();
+        assertThat(temporary).as("what a killed process leaves behind").isEmptyDirectory();
         return durable;
     }
 

@@ -43,7 +43,7 @@ public final class KvDatabase {
     private static final Family[] FAMILIES = Family.values();
 
     static {
-        RocksDB.loadLibrary();
+        NativeLibrary.load();
     }
 
     private final List<RocksObject> owned = new ArrayList<>();
@@ -113,6 +113,9 @@ public final class KvDatabase {
         }
         return own(new ColumnFamilyOptions())
                 .setTableFormatConfig(table)
+                // A key that is new is looked for first, which would be a walk through every memory table.
+                .setMemtableWholeKeyFiltering(family == Family.KEY)
+                .setMemtablePrefixBloomSizeRatio(family == Family.KEY ? 0.01 : 0)
                 .setWriteBufferSize(large ? options.memtableBytes() : options.memtableBytes() / 2)
                 .setMaxWriteBufferNumber(4)
                 .setArenaBlockSize(256 << 10)
