@@ -6,8 +6,8 @@ import java.util.Arrays;
 
 /**
  * The newest versions of keys that were written lately, where every reader can copy them from without entering RocksDB,
- * whose search through a skip list costs more than the rest of a read. Each key has one place, which it shares with
- * others: the latest written has it.
+ * whose search through a skip list costs more than the rest of a read. A key is in at most one of {@value #WAYS} places,
+ * the one that is marked with its hash; a new one takes a free place or, in turn, that of another.
  *
  * <p>A place is changed before the view of the change is published, and says nothing older than the newest commit. So a
  * version that is found here and is no newer than a reader's view is the newest one in that view; a reader with an older
@@ -21,6 +21,7 @@ final class HotVersions {
     private static final int MAX_PLACES = 1 << 14;
     private static final int FIRST_PLACES = 1 << 6;
     private static final int PLACE_BYTES = 512;
+    private static final int WAYS = 8;
 
     private static final VarHandle STAMP = MethodHandles.arrayElementVarHandle(long[].class);
 
@@ -31,14 +32,14 @@ final class HotVersions {
     void put(byte[] key, byte[] keyValue, int sub) {
         Table places = table;
         if (keyValue.length > PLACE_BYTES) {
-            places.write(places.placeOf(key), keyValue, 0, 0);
+            remove(key);
             return;
         }
         if (used > places.stamps.length / 2 && places.stamps.length < MAX_PLACES) {
             places = grown(places);
             table = places;
         }
-        int place = places.placeOf(key);
+        int place = places.take(key);
         if (places.stamps[place] == 0) {
             used++;
         }
@@ -48,7 +49,10 @@ final class HotVersions {
     /** Forgets a key. */
     void remove(byte[] key) {
         Table places = table;
-        places.write(places.placeOf(key), key, 0, 0);
+        int place = places.placeOf(hash(key));
+        if (place >= 0) {
+            places.write(place, key, 0, 0);
+        }
     }
 
     /** Readers of the old table see in it what their view has: everything that is published later is in the new one only. */
@@ -61,7 +65,7 @@ final class HotVersions {
             if (length > 0) {
                 byte[] keyValue = Arrays.copyOfRange(old.bytes, place * PLACE_BYTES, place * PLACE_BYTES + length);
                 version.read(keyValue, 0, length, old.subs[place], false);
-                int next = bigger.placeOf(version.key());
+                int next = bigger.take(version.key());
                 used += bigger.stamps[next] == 0 ? 1 : 0;
                 bigger.write(next, keyValue, length, old.subs[place]);
             }
@@ -78,7 +82,10 @@ final class HotVersions {
      */
     boolean find(byte[] key, long revision, byte[] target, StoredVersion found) {
         Table places = table;
-        int place = places.placeOf(key);
+        int place = places.placeOf(hash(key));
+        if (place < 0) {
+            return false;
+        }
         long stamp = (long) STAMP.getAcquire(places.stamps, place);
         int length = places.lengths[place];
         int sub = places.subs[place];
@@ -94,6 +101,11 @@ final class HotVersions {
         return found.modRevision() <= revision && found.compareKey(key) == 0;
     }
 
+    /** Never 0, which marks a place that nobody has had. */
+    private static int hash(byte[] key) {
+        return (Arrays.hashCode(key) * 0x9E3779B9) | 1;
+    }
+
     /** Places; a place's stamp is odd while it is written, and another one behind each write. */
     private static final class Table {
         final long[] stamps;
@@ -101,16 +113,53 @@ final class HotVersions {
         final int[] subs;
         final byte[] bytes;
 
+        /** To readers only a hint: they compare the key. */
+        private final int[] hashes;
+
+        private int victim;
+
         Table(int places) {
             stamps = new long[places];
             lengths = new int[places];
             subs = new int[places];
+            hashes = new int[places];
             bytes = new byte[places * PLACE_BYTES];
         }
 
-        int placeOf(byte[] key) {
-            int hash = Arrays.hashCode(key) * 0x9E3779B9;
-            return (hash >>> 8) & (stamps.length - 1);
+        private int firstPlace(int hash) {
+            return ((hash >>> 21) * WAYS) & (stamps.length - 1);
+        }
+
+        /** Negative if there is none. */
+        int placeOf(int hash) {
+            int first = firstPlace(hash);
+            for (int place = first; place < first + WAYS; place++) {
+                if (hashes[place] == hash) {
+                    return place;
+                }
+            }
+            return -1;
+        }
+
+        /** The place of a key, which is to be written next. */
+        int take(byte[] key) {
+            int hash = hash(key);
+            int place = placeOf(hash);
+            if (place < 0) {
+                place = vacancy(firstPlace(hash));
+                hashes[place] = hash;
+            }
+            return place;
+        }
+
+        private int vacancy(int first) {
+            for (int place = first; place < first + WAYS; place++) {
+                if (lengths[place] == 0) {
+                    return place;
+                }
+            }
+            victim = (victim + 1) % WAYS;
+            return first + victim;
         }
 
         void write(int place, byte[] source, int length, int sub) {

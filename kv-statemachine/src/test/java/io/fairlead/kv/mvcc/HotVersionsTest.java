@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,29 @@ class HotVersionsTest {
         assertThat(found.sub()).isEqualTo(4);
         assertThat(found.value()).containsOnly(7).hasSize(10);
         assertThat(hot.find(key(2), 7, buffer, found)).isFalse();
+    }
+
+    @Test
+    void keys_hardly_push_each_other_out_while_there_is_room() {
+        for (int i = 0; i < 20_000; i++) {
+            hot.put(key(i % 10_000), keyValue(key(i % 10_000), 1, 20), 0);
+        }
+        assertThat(IntStream.range(0, 10_000)
+                        .filter(i -> hot.find(key(i), 1, buffer, found))
+                        .count())
+                .isGreaterThan(9_400);
+    }
+
+    @Test
+    void a_key_with_the_same_hash_is_another_key() {
+        byte[] one = {0, 31};
+        byte[] other = {1, 0};
+        hot.put(one, keyValue(one, 1, 10), 0);
+        assertThat(hot.find(other, 9, buffer, found)).isFalse();
+        hot.put(other, keyValue(other, 2, 10), 0);
+        hot.put(one, keyValue(one, 3, 10), 0);
+        assertThat(hot.find(one, 9, buffer, found)).isTrue();
+        assertThat(found.modRevision()).isEqualTo(3);
     }
 
     @Test
