@@ -18,6 +18,9 @@ final class FloodWindow {
     /** What floods may add while nobody else is there, since large batches are cheaper. The first who comes waits for that. */
     private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** Or so many times the best round: between cities every packet that is lost costs another one, and a full link loses some. */
+    private static final int ALONE_ROUNDS = 5;
+
     private static final long COMPANY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Disks and networks change, and a full pipeline does not show how fast an empty one is. */
@@ -91,7 +94,8 @@ final class FloodWindow {
             return;
         }
         bestNanos = Math.min(bestNanos, tookNanos);
-        double allowed = bestNanos * STRETCH + (now - companyAt < COMPANY_NANOS ? 0 : ALONE_NANOS);
+        long slack = now - companyAt < COMPANY_NANOS ? 0 : Math.max(ALONE_NANOS, ALONE_ROUNDS * bestNanos);
+        double allowed = bestNanos * STRETCH + slack;
         size = (int) Math.max(SMALLEST, Math.min(LARGEST, size * Math.min(2, allowed / tookNanos)));
     }
 }

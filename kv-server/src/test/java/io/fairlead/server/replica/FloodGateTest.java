@@ -17,6 +17,7 @@ class FloodGateTest {
     private final FloodGate gate = new FloodGate(() -> this.now);
     private final Queue<Proposed> log = new ArrayDeque<>();
     private long roundTrip = MILLISECOND;
+    private long losesEach = Long.MAX_VALUE;
     private long now;
     private long index;
 
@@ -55,7 +56,7 @@ class FloodGateTest {
     private void run(long millis) {
         for (long end = now + millis * MILLISECOND; now < end; ) {
             Proposed next = log.remove();
-            now = Math.max(now + SERVICE_NANOS, next.at + roundTrip);
+            now = Math.max(now + SERVICE_NANOS, next.at + roundTrip * ((index + 1) % losesEach == 0 ? 3 : 1));
             gate.applied(next.ticket, ++index);
             next.answered.run();
         }
@@ -96,6 +97,15 @@ class FloodGateTest {
         Client flood = new Client(4000);
         run(30_000);
         assertThat(flood.answered).isGreaterThan(30 * 16_000);
+    }
+
+    @Test
+    void packets_that_are_sent_again_do_not_keep_a_flood_small() {
+        roundTrip = 50 * MILLISECOND;
+        losesEach = 100;
+        Client flood = new Client(4000);
+        run(30_000);
+        assertThat(flood.answered).isGreaterThan(30 * 10_000);
     }
 
     @Test
