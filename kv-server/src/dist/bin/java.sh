@@ -8,14 +8,16 @@ if ! command -v "$java" >/dev/null 2>&1; then
   echo "fairlead: no java found: install a JDK 17 or newer, or set JAVA_HOME to one" >&2
   exit 1
 fi
-about=$("$java" -version 2>&1)
-version=$(echo "$about" | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1)
+# Asking Java itself takes a tenth of a second, and most have it written down.
+real=$(readlink -f "$(command -v "$java")")
+build=$(sed -n 's/^JAVA_RUNTIME_VERSION="\(.*\)"/\1/p' "${real%/bin/java}/release" 2>/dev/null || true)
+[ -n "$build" ] || build=$("$java" -version 2>&1 | sed -n 's/.*(build \([^),]*\).*/\1/p' | head -n 1)
+version=${build%%[!0-9]*}
 if [ "${version:-0}" -lt 17 ]; then
   echo "fairlead: $java is version ${version:-unknown}, 17 or newer is needed: set JAVA_HOME to a newer JDK" >&2
   exit 1
 fi
 # What bin/faster-start made for this very Java; any other JVM would pass it over, with a warning.
-build=$(echo "$about" | sed -n 's/.*(build \([^),]*\).*/\1/p' | head -n 1)
 archive=${home:+$home/lib/classes-$build.jsa}
 # The native libraries lie here as they are: unpacked at each start they would fill the temporary directory, which may not
 # even allow to run them.

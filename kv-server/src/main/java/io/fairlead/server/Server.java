@@ -63,6 +63,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +72,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,12 +84,11 @@ public final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final RaftNode node;
     private final RaftGroup<KvResult> group;
-    private final Newcomers newcomers;
-    private final AutoCompaction compaction;
-    private final StoreComparer comparer;
+
+    /** How to stop all that works on the store by itself. */
+    private final List<Runnable> helpers;
+
     private final CompletableFuture<Throwable> unfit;
-    private final Quota quota;
-    private final Backups backups;
     private final HttpServices services;
     private final SocketDoors sockets;
     private final Replica replica;
@@ -102,12 +103,8 @@ public final class Server implements AutoCloseable {
             ServerConfig config,
             RaftNode node,
             RaftGroup<KvResult> group,
-            Newcomers newcomers,
-            AutoCompaction compaction,
-            StoreComparer comparer,
+            List<Runnable> helpers,
             CompletableFuture<Throwable> unfit,
-            Quota quota,
-            Backups backups,
             HttpServices services,
             SocketDoors sockets,
             Replica replica,
@@ -120,12 +117,8 @@ public final class Server implements AutoCloseable {
         this.config = config;
         this.node = node;
         this.group = group;
-        this.newcomers = newcomers;
-        this.compaction = compaction;
-        this.comparer = comparer;
+        this.helpers = helpers;
         this.unfit = unfit;
-        this.quota = quota;
-        this.backups = backups;
         this.services = services;
         this.sockets = sockets;
         this.replica = replica;
@@ -153,8 +146,11 @@ public final class Server implements AutoCloseable {
      * @throws StartException if it cannot be started; the message says why and what to do
      */
     public static Server start(ServerConfig options, UnaryOperator<Transport> network) {
+        HeadStart.begin();
         DataDirectory.prepare(options.dataDirectory());
         SocketDoors sockets = new SocketDoors();
+        List<Runnable> helpers = new ArrayList<>(List.of(sockets::close));
+        List<Runnable> others = new ArrayList<>(); // what else a start that fails has to stop
         RaftNode node = null;
         RaftGroup<KvResult> opened = null;
         try {
@@ -194,6 +190,7 @@ public final class Server implements AutoCloseable {
             machine.watches().start(node.workers(), config.watchProgressInterval());
             ExpiryBrake brake = new ExpiryBrake(Clock.systemUTC());
             LeaseKeeper leases = new LeaseKeeper(group, machine.store(), node.workers(), node.clock(), raft, brake);
+            others.add(leases::close);
             MemberDesk desk = new MemberDesk(
                     group,
                     members,
@@ -207,12 +204,14 @@ public final class Server implements AutoCloseable {
                     : leases.answer(question));
             Quota quota = new Quota(
                     group, machine.store(), node.workers(), config.rules().quotaBackendBytes());
+            helpers.add(quota::close);
             AutoCompaction compaction = new AutoCompaction(
                     group,
                     machine.store(),
                     node.workers(),
                     node.clock(),
                     config.rules().retention());
+            helpers.add(compaction::close);
             Tokens tokens = tokens(config.auth());
             Replica replica = new Replica(
                     group,
@@ -225,6 +224,7 @@ public final class Server implements AutoCloseable {
                     Clock.systemUTC(),
                     config.maxRequestBytes(),
                     new SlowCalls(config.clients().slowCall(), delays::since, Clock.systemUTC()));
+            others.add(replica::close);
             CompletableFuture<Throwable> unfit = new CompletableFuture<>();
             StoreComparer comparer = new StoreComparer(
                     group,
@@ -236,7 +236,9 @@ public final class Server implements AutoCloseable {
                         replica.fence();
                         unfit.completeAsync(() -> distrustStore(config.dataDirectory()));
                     });
+            helpers.add(comparer::close);
             Tracer tracer = Traces.of(config.clients().tracing(), config.name());
+            others.add(tracer::close);
             Rpcs rpcs = new Rpcs(tracer);
             Passwords passwords = new Passwords(config.auth().bcryptCost());
             EtcdServices.addTo(
@@ -280,6 +282,7 @@ public final class Server implements AutoCloseable {
                             peerPages,
                             connection -> tls.peers().ifPresent(port -> port.secure(connection))),
                     rpcs);
+            helpers.add(services::close);
             GrpcDoor grpc = new GrpcDoor(
                     rpcs, config.maxMessageBytes(), () -> replica.standing().hasLeader(), config.electionTimeout());
             StoreMetrics.register(
@@ -297,33 +300,21 @@ public final class Server implements AutoCloseable {
             HttpDoors doors = new HttpDoors(config, pages, gateway, signIn, services, tracer);
             FrontEnd frontEnd = FrontEnd.open(config, tls.clients(), grpc, doors.all(), pages, doors.onOwnPorts());
 
+            others.add(frontEnd::close);
             Newcomers newcomers = new Newcomers(group, node.workers().start("newcomers"), config.electionTimeout());
-            Server server = new Server(
-                    config,
-                    node,
+            helpers.add(newcomers::close);
+            Backups backups = new Backups(
+                    config.rules().backups(),
+                    config.name(),
                     group,
-                    newcomers,
-                    compaction,
-                    comparer,
-                    unfit,
-                    quota,
-                    new Backups(
-                            config.rules().backups(),
-                            config.name(),
-                            group,
-                            machine.store(),
-                            members::list,
-                            node.workers(),
-                            registry),
-                    services,
-                    sockets,
-                    replica,
-                    health,
-                    led,
-                    frontEnd,
-                    rpcs,
-                    tracer,
+                    machine.store(),
+                    members::list,
+                    node.workers(),
                     registry);
+            helpers.add(backups::close);
+            Server server = new Server(
+                    config, node, group, helpers, unfit, services, sockets, replica, health, led, frontEnd, rpcs,
+                    tracer, registry);
             new Publication(
                     group,
                     machine.store(),
@@ -335,13 +326,11 @@ public final class Server implements AutoCloseable {
                     named.andThen((id, name) -> keep(cluster, id, name)));
             return server;
         } catch (StartException e) {
-            sockets.close();
-            closeQuietly(node);
+            giveUp(helpers, others, node);
             throw e;
         } catch (IOException | RuntimeException | LinkageError e) {
             Throwable cause = opened == null ? e : causeOf(e, opened);
-            sockets.close();
-            closeQuietly(node);
+            giveUp(helpers, others, node);
             throw new StartException(problem(cause, options.dataDirectory()), cause);
         }
     }
@@ -405,7 +394,9 @@ public final class Server implements AutoCloseable {
         return remedy.isEmpty() ? message : message + ": " + remedy;
     }
 
-    private static void closeQuietly(@org.jspecify.annotations.Nullable RaftNode node) {
+    private static void giveUp(List<Runnable> helpers, List<Runnable> others, @Nullable RaftNode node) {
+        helpers.forEach(Runnable::run);
+        others.forEach(Runnable::run);
         if (node != null) {
             node.close();
         }
@@ -583,13 +574,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void closeHelpers() {
-        sockets.close();
-        newcomers.close();
-        compaction.close();
-        comparer.close();
-        quota.close();
-        backups.close();
-        services.close();
+        helpers.forEach(Runnable::run);
     }
 
     private void closeStore() {

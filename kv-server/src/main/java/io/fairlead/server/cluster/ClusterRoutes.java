@@ -38,7 +38,11 @@ import java.util.stream.Stream;
  */
 public final class ClusterRoutes {
     private static final String ROOT = "/cluster/v1";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Made when somebody asks: it would be a tenth of a member's start. */
+    private static final class Mapper {
+        static final ObjectMapper JSON = new ObjectMapper();
+    }
+
     private static final int MOST_REVISIONS = 100;
     private static final Pattern REVISIONS = Pattern.compile("\\d{1,18}(,\\d{1,18})*");
 
@@ -75,7 +79,7 @@ public final class ClusterRoutes {
 
     private static JsonNode parsed(String json) {
         try {
-            return JSON.readTree(json);
+            return Mapper.JSON.readTree(json);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a member does not speak JSON", e);
         }
@@ -107,8 +111,8 @@ public final class ClusterRoutes {
                     .orElse(0);
             return answer(each(said, (member, one) -> {
                 one.put("isLearner", member.getIsLearner());
-                one.set("clientURLs", JSON.valueToTree(member.getClientURLsList()));
-                one.set("peerURLs", JSON.valueToTree(member.getPeerURLsList()));
+                one.set("clientURLs", Mapper.JSON.valueToTree(member.getClientURLsList()));
+                one.set("peerURLs", Mapper.JSON.valueToTree(member.getPeerURLsList()));
                 if (one.path("answers").asBoolean()) {
                     one.put("behind", newest - one.path("applied").asLong());
                 }
@@ -146,7 +150,7 @@ public final class ClusterRoutes {
                         Freshness.LOCAL,
                         Length.SHORT,
                         store -> LongStream.of(revisions).map(store::timeOf).toArray())
-                .thenApply(millis -> answer(answer.set("millis", JSON.valueToTree(millis))));
+                .thenApply(millis -> answer(answer.set("millis", Mapper.JSON.valueToTree(millis))));
     }
 
     private static long[] revisions(String text) {

@@ -147,7 +147,7 @@ public final class RaftMetrics implements Metrics {
         }
 
         private static Counter counter(PrometheusRegistry registry, String name, String help) {
-            return Counter.builder().name(name).help(help).register(registry);
+            return Counter.builder().withoutExemplars().name(name).help(help).register(registry);
         }
 
         private static Histogram.Builder seconds(String name, String help) {
@@ -156,6 +156,7 @@ public final class RaftMetrics implements Metrics {
 
         private static Histogram.Builder histogram(String name, String help, double smallest) {
             return Histogram.builder()
+                    .withoutExemplars()
                     .name(name)
                     .help(help)
                     .classicOnly()
