@@ -14,6 +14,7 @@
 
   <properties>
     <api>io.fairlead.raft.netty</api> <!-- the packages that are a promise: module-info has the same -->
+    <forkCount>1</forkCount> <!-- Its tests count on ports that the system gives out to stay free. -->
   </properties>
 
   <dependencies>

@@ -5,8 +5,6 @@ import io.fairlead.server.Settings;
 import io.fairlead.server.StartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,11 +41,13 @@ public final class EmbeddedKv implements AutoCloseable {
     private static final int ATTEMPTS = 3;
 
     private final Network network;
+    private final PortBlock ports;
     private final List<EmbeddedMember> members;
     private final @Nullable Path temporary;
 
-    private EmbeddedKv(Network network, List<EmbeddedMember> members, @Nullable Path temporary) {
+    private EmbeddedKv(Network network, PortBlock ports, List<EmbeddedMember> members, @Nullable Path temporary) {
         this.network = network;
+        this.ports = ports;
         this.members = members;
         this.temporary = temporary;
     }
@@ -116,19 +116,24 @@ public final class EmbeddedKv implements AutoCloseable {
             try {
                 Path temporary = directory == null ? Files.createTempDirectory("fairlead-") : null;
                 Path home = temporary == null ? Objects.requireNonNull(directory) : temporary;
-                List<Integer> ports = freePorts(4 * size);
+                PortBlock ports = PortBlock.take(4 * size);
                 List<EmbeddedMember> members = new ArrayList<>();
                 Network network = new Network();
-                for (int i = 0; i < size; i++) {
-                    members.add(new EmbeddedMember(config(home, i, ports), network));
+                try {
+                    for (int i = 0; i < size; i++) {
+                        members.add(new EmbeddedMember(config(home, i, ports), network));
+                    }
+                } catch (StartException e) {
+                    new EmbeddedKv(network, ports, List.of(), temporary).close();
+                    throw e;
                 }
-                return new EmbeddedKv(network, List.copyOf(members), temporary);
+                return new EmbeddedKv(network, ports, List.copyOf(members), temporary);
             } catch (IOException e) {
                 throw new UncheckedIOException("a cluster cannot be set up: " + e.getMessage(), e);
             }
         }
 
-        private ServerConfig config(Path home, int member, List<Integer> ports) {
+        private ServerConfig config(Path home, int member, PortBlock ports) {
             List<String> cluster = new ArrayList<>();
             for (int i = 0; i < size; i++) {
                 cluster.add("n" + (i + 1) + "=" + url(ports.get(size + i)));
@@ -162,23 +167,6 @@ public final class EmbeddedKv implements AutoCloseable {
 
     private static String url(int port) {
         return "http://127.0.0.1:" + port;
-    }
-
-    /** All are taken at once, so no two are the same. */
-    private static List<Integer> freePorts(int count) throws IOException {
-        ServerSocket[] sockets = new ServerSocket[count];
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets[i] = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            }
-            return Arrays.stream(sockets).map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                if (socket != null) {
-                    socket.close();
-                }
-            }
-        }
     }
 
     private void startAll() {
@@ -238,6 +226,7 @@ public final class EmbeddedKv implements AutoCloseable {
     public void close() {
         members.forEach(EmbeddedMember::resume);
         allAtOnce(EmbeddedMember::stop);
+        ports.close();
         if (temporary != null && Files.exists(temporary)) {
             delete(temporary);
         }

@@ -8,6 +8,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -74,6 +75,10 @@ public final class EmbeddedMember {
     public InetSocketAddress dns() {
         return new InetSocketAddress(
                 endpoint().getHost(), config.clients().dns().port());
+    }
+
+    Path dataDirectory() {
+        return config.dataDirectory();
     }
 
     long id() {

@@ -7,18 +7,17 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.fairlead.server.StartException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,24 +35,38 @@ class EmbeddedKvTest {
         return new HashSet<>(Thread.getAllStackTraces().keySet());
     }
 
-    private static Set<Path> temporaryFiles() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-            return files.filter(file -> file.getFileName().toString().startsWith("fairlead-"))
-                    .collect(Collectors.toSet());
-        }
-    }
-
     @Test
     void nothing_is_left_behind() throws Exception {
         EmbeddedKv.start().close(); // What a JVM keeps once it has been used.
         Set<Thread> threads = threads();
-        Set<Path> files = temporaryFiles();
+        Path data;
 
         URI endpoint;
         try (EmbeddedKv kv = EmbeddedKv.builder().members(3).start()) {
             endpoint = kv.endpoints().get(0);
+            data = kv.members().get(0).dataDirectory();
         }
 
+        awaitNoOthersThan(threads);
+        assertThat(data.getParent()).doesNotExist();
+        try (Socket socket = new Socket()) {
+            assertThatThrownBy(() -> socket.connect(new InetSocketAddress(endpoint.getHost(), endpoint.getPort())))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void a_start_that_fails_leaves_no_thread_behind() throws Exception {
+        EmbeddedKv.start().close();
+        Set<Thread> threads = threads();
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThatThrownBy(EmbeddedKv.builder().options("--zookeeper-port=" + taken.getLocalPort())::start)
+                    .hasMessageContaining("in use");
+        }
+        awaitNoOthersThan(threads);
+    }
+
+    private static void awaitNoOthersThan(Set<Thread> threads) {
         Awaitility.await("threads end")
                 .pollInSameThread()
                 .atMost(Duration.ofSeconds(10))
@@ -63,11 +76,6 @@ class EmbeddedKvTest {
                     left.removeIf(thread -> !thread.isAlive());
                     assertThat(left).isEmpty();
                 });
-        assertThat(temporaryFiles()).isEqualTo(files);
-        try (Socket socket = new Socket()) {
-            assertThatThrownBy(() -> socket.connect(new InetSocketAddress(endpoint.getHost(), endpoint.getPort())))
-                    .isInstanceOf(IOException.class);
-        }
     }
 
     @Test

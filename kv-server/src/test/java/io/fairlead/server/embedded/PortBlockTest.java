@@ -1,0 +1,20 @@
+package io.fairlead.server.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class PortBlockTest {
+    @Test
+    void nobody_else_is_given_the_ports_of_a_cluster_whose_members_are_down() throws IOException {
+        try (PortBlock kept = PortBlock.take(36)) {
+            for (int i = 0; i < 300; i++) {
+                try (PortBlock other = PortBlock.take(4)) {
+                    assertThat(Math.abs(other.get(0) - kept.get(0))).isGreaterThan(36);
+                    assertThat(other.get(3)).as("below what systems give out").isLessThan(32_768);
+                }
+            }
+        }
+    }
+}
