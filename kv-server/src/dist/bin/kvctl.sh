@@ -5,7 +5,7 @@ java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 classes=$home/lib/kvctl.jsa
 checked=
 [ ! -s "$classes" ] || read -r checked <"$home/lib/kvctl.java" || checked=
-if [ "$checked" = "$java" ]; then
+if [ "$checked" -ef "$(command -v "$java")" ]; then # under whatever name
   # bin/faster-start has looked at this Java, which takes a tenth of a second.
   CLASSPATH=$(printf '%s:' "$home"/lib/*.jar)
   CLASSPATH=${CLASSPATH%:}
