@@ -80,6 +80,7 @@ record PropertySource(String name, Map<String, Object> source) {
 
     private static List<Map<String, Object>> yaml(String text) {
         LoaderOptions reading = new LoaderOptions();
+        reading.setWarnOnDuplicateKeys(false); // It would copy each of them into the log, at every request.
         DumperOptions writing = new DumperOptions(); // which nobody does, but there is no reader without it
         Yaml yaml =
                 new Yaml(new SafeConstructor(reading), new Representer(writing), writing, reading, new WithoutTimes());
