@@ -41,6 +41,7 @@
           <settingsFile>settings.xml</settingsFile>
           <mergeUserSettings>true</mergeUserSettings>
           <goals><goal>test</goal></goals>
+          <mavenOpts>${test.jvm}</mavenOpts>
           <streamLogs>true</streamLogs>
           <skipInvocation>${skipTests}</skipInvocation>
         </configuration>

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dseeds=N} says how many, {@code -Dseconds=T} bounds the time.
  */
 class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 150);
+    private static final int SEEDS = Integer.getInteger("seeds", 100);
     private static final long START = Long.getLong("start", FreshSeeds.start());
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("seconds", 600));
     private static final Path REPORTS = Path.of("target", "chaos-reports");

@@ -39,6 +39,8 @@ class FrameworksTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote", // a good part of each start
                 "-XX:+UseSerialGC",
                 "-Duser.home=" + Files.createTempDirectory(home, libraries),
                 "-Dnacos.server.grpc.port.offset=0",

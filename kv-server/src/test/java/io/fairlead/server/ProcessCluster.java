@@ -155,6 +155,8 @@ final class ProcessCluster implements AutoCloseable {
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote", // a good part of each start
                         "-cp",
                         System.getProperty("java.class.path"),
                         "io.fairlead.server.Main");

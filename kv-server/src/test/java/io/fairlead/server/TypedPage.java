@@ -82,7 +82,9 @@ final class TypedPage {
         String text = "#!/bin/sh\n"
                 + (isServer ? "echo $$ >> '" + directory + "/members.pid'\n" : "")
                 + "exec " + Path.of(System.getProperty("java.home"), "bin", "java")
-                + " -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '" + System.getProperty("java.class.path")
+                + " -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
+                + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -cp '"
+                + System.getProperty("java.class.path")
                 + "' " + main + " \"$@\"" + (isServer ? " >> '" + directory + "/members.log' 2>&1" : "") + "\n";
         assertThat(Files.writeString(program, text).toFile().setExecutable(true))
                 .isTrue();

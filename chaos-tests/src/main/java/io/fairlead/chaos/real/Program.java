@@ -58,6 +58,8 @@ public record Program(List<String> command) {
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote", // a good part of each start
                 "-cp",
                 classPath,
                 MAIN));

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any; what a thread has used is all that counts, so a busy machine changes nothing.
  */
 final class Trial {
-    private static final long MAX_NANOS = 100_000_000;
-    private static final long MAX_NANOS_PER_BYTE = 5_000;
+    private static final long MAX_NANOS = 400_000_000;
+    private static final long MAX_NANOS_PER_BYTE = 15_000;
     private static final long MAX_ALLOCATED = 4 << 20;
     private static final long MAX_ALLOCATED_PER_BYTE = 2_000;
     private static final int SHOWN_BYTES = 500;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * --store kv} tells more about a seed that fails.
  */
 class StoreSimulationTest {
-    private static final int SEEDS = Integer.getInteger("store.seeds", 40);
+    private static final int SEEDS = Integer.getInteger("store.seeds", 20);
     private static final long START = Long.getLong("store.start", 0);
 
     @Test

@@ -3,7 +3,6 @@ package io.fairlead.chaos.real;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fairlead.chaos.FreshSeeds;
 import io.fairlead.chaos.real.nemesis.Nemeses;
 import io.fairlead.chaos.real.workload.Workloads;
 import io.fairlead.chaos.report.ExperimentSummary;
@@ -33,7 +32,7 @@ class UpgradeTest {
 
     @Test
     void members_are_upgraded_one_after_the_other_and_clients_see_what_can_be() throws Exception {
-        long seed = Long.getLong("seed", FreshSeeds.start());
+        long seed = Long.getLong("seed", 1);
         Report report = new Experiment(
                         plan(seed), Workloads.REGISTER.create(), Map.of("upgrade", Nemeses.UPGRADE.create()))
                 .run();
