@@ -34,6 +34,11 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     private static final Logger LOG = LoggerFactory.getLogger(KvStateMachine.class);
     private static final int MAX_BATCH_BYTES = 8 << 20;
 
+    /**
+     * Until a new store has written files, Raft takes it for one that lives in memory, and would hold up all writes for a snapshot of it.
+     */
+    private static final long FIRST_FLUSH_INDEX = 20_000;
+
     /** Answers that nobody here waits for may be anything. */
     private static final int MAX_UNREAD_ANSWER_BYTES = 64 << 10;
 
@@ -55,6 +60,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     private volatile Compactor compactor;
     private boolean closed;
     private long unflushedBytes;
+    private boolean hasFiles;
     private long unflushedFrom;
 
     private KvStateMachine(Directories directories, KvOptions options) {
@@ -145,6 +151,12 @@ public final class KvStateMachine implements StateMachine<KvResult> {
      * to keep them.
      */
     private void flushIfDue() {
+        if (!hasFiles && writer.appliedIndex() >= FIRST_FLUSH_INDEX) {
+            hasFiles = true;
+            if (durableIndex() == 0) {
+                startFlush();
+            }
+        }
         if (unflushedBytes > MAX_UNFLUSHED_BYTES) {
             unflushedBytes = 0;
             if (durableIndex() <= unflushedFrom) {

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -333,6 +334,22 @@ class LargeCommandsTest {
             while (store.machine().durableIndex() == 0) {
                 Thread.onSpinWait();
             }
+        }
+    }
+
+    /** Raft takes a snapshot of whatever has nothing on disk at its 100,000th entry. */
+    @Test
+    void a_new_store_is_on_disk_before_its_memory_tables_are_full() {
+        try (TestStore store = new TestStore(directory)) {
+            for (int i = 0; i < 20_000; i++) {
+                store.put("k", "");
+            }
+
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            while (store.machine().durableIndex() == 0 && System.nanoTime() - deadline < 0) {
+                Thread.onSpinWait();
+            }
+            assertThat(store.machine().durableIndex()).isPositive();
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
@@ -50,6 +51,10 @@ public final class MvccWriter implements KeySpace {
     private final StoredVersion found = new StoredVersion();
     private final byte[] revisionKey = new byte[Records.TOMBSTONE_KEY_BYTES];
     private final byte[] trailer = new byte[Records.TRAILER_BYTES];
+
+    /** The last key that was looked for in vain since the last write: who creates one mostly asks for it before. */
+    private byte @Nullable [] missing;
+
     private View committed;
     private long revision;
     private long compactedRevision;
@@ -367,6 +372,9 @@ public final class MvccWriter implements KeySpace {
     }
 
     private PendingVersion committed(byte[] key) {
+        if (Arrays.equals(key, missing)) {
+            return new PendingVersion();
+        }
         if (cache.find(key)) {
             return new PendingVersion(cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
         }
@@ -391,6 +399,7 @@ public final class MvccWriter implements KeySpace {
 
     /** Puts everything since the last commit into the batch. */
     public void write() {
+        missing = null;
         List<KeyCounts.Change> counted = new ArrayList<>();
         for (var entry : pending.entrySet()) {
             PendingVersion change = entry.getValue();
@@ -437,7 +446,11 @@ public final class MvccWriter implements KeySpace {
         }
         PendingVersion change = pending.get(key);
         if (change == null) {
-            return buffers.hot(hot, key, Long.MAX_VALUE, target) || buffers.latest(db, null, key, withValue, target);
+            if (buffers.hot(hot, key, Long.MAX_VALUE, target) || buffers.latest(db, null, key, withValue, target)) {
+                return true;
+            }
+            missing = key.clone();
+            return false;
         }
         return change.read(target);
     }
