@@ -20,6 +20,7 @@ import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
 import io.fairlead.raft.spi.Metrics;
 import io.fairlead.raft.spi.Transport;
+import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.auth.Passwords;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.backup.Backups;
@@ -187,9 +188,11 @@ public final class Server implements AutoCloseable {
             cluster.forEachName(named);
             node.start();
 
-            machine.watches().start(node.workers(), config.watchProgressInterval());
+            Workers workers = node.workers();
+            Workers bursting = name -> new BurstingWorker(workers.start(name));
+            machine.watches().start(bursting, config.watchProgressInterval());
             ExpiryBrake brake = new ExpiryBrake(Clock.systemUTC());
-            LeaseKeeper leases = new LeaseKeeper(group, machine.store(), node.workers(), node.clock(), raft, brake);
+            LeaseKeeper leases = new LeaseKeeper(group, machine.store(), bursting, node.clock(), raft, brake);
             others.add(leases::close);
             MemberDesk desk = new MemberDesk(
                     group,

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ final class AnswerQueue {
 
     private final EventLoop loop;
     private final AtomicReference<@Nullable Answer> top = new AtomicReference<>();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private final List<GrpcConnection> toFlush = new ArrayList<>();
     private boolean draining;
@@ -49,7 +51,7 @@ final class AnswerQueue {
             below = top.getPlain();
             answer.next = below;
         } while (!top.weakCompareAndSetVolatile(below, answer));
-        if (below == null) {
+        if (!Burst.includes(this)) {
             wakeUp();
         }
     }
@@ -62,7 +64,11 @@ final class AnswerQueue {
         toFlush.add(connection);
     }
 
-    private void wakeUp() {
+    /** Has the loop write what is here. <b>Threads:</b> any. */
+    void wakeUp() {
+        if (isWoken.get() || isWoken.getAndSet(true)) {
+            return;
+        }
         try {
             loop.execute(drain);
         } catch (RejectedExecutionException e) {
@@ -71,6 +77,7 @@ final class AnswerQueue {
     }
 
     private void drain() {
+        isWoken.set(false); // before the answers are taken, so that a later one wakes the loop again
         draining = true;
         Answer first = reverse(top.getAndSet(null));
         while (first != null) {

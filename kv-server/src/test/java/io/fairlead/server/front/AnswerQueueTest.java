@@ -6,6 +6,7 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,31 @@ class AnswerQueueTest {
         loop.submit(() -> {}).get();
 
         assertThat(written).containsExactly(2);
+    }
+
+    @Test
+    void a_burst_leaves_when_it_ends_or_is_long_and_holds_nobody_else_up() {
+        Burst.of(() -> {
+                    queue.push(answer(0));
+                    assertThat(writtenSoFar()).isZero();
+                    Thread other = new Thread(() -> queue.push(answer(1)));
+                    other.start();
+                    joined(other);
+                    assertThat(writtenSoFar()).isEqualTo(2);
+                    for (int i = 0; i < Burst.MOST_ANSWERS; i++) {
+                        queue.push(answer(2 + i));
+                    }
+                    assertThat(writtenSoFar()).isGreaterThan(Burst.MOST_ANSWERS);
+                    queue.push(answer(Integer.MAX_VALUE));
+                })
+                .run();
+
+        assertThat(writtenSoFar()).isEqualTo(Burst.MOST_ANSWERS + 3);
+        assertThat(written).isSorted();
+    }
+
+    private int writtenSoFar() {
+        return CompletableFuture.supplyAsync(written::size, loop).join();
     }
 
     private static void joined(Thread thread) {
