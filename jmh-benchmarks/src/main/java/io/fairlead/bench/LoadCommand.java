@@ -33,7 +33,7 @@ final class LoadCommand implements Callable<Integer> {
             paramLabel = "KIND",
             defaultValue = "put",
             description = {
-                "put, get (linearizable), sget (serializable), txn, mixed,",
+                "put, get (linearizable), sget (serializable), txn, range, lock, mixed,",
                 "grant, attach (puts under leases), renew, watch (default: ${DEFAULT-VALUE})."
             })
     private String kind = "";
@@ -88,7 +88,7 @@ final class LoadCommand implements Callable<Integer> {
         try (EventLoops loops = new EventLoops(plan.threads())) {
             LoadRun run = new LoadRun(
                     loops.group(),
-                    workload -> new GrpcSessions(loops.channelType(), servers, workload, callTimeout, isSecure));
+                    workload -> new GrpcSessions(loops.channelType(), servers, workload, callTimeout, isSecure, ""));
             List<StageTimes> before = explain ? stageTimes(servers) : List.of();
             LoadResult result = run.run(plan);
             LoadReport report = new LoadReport(result);

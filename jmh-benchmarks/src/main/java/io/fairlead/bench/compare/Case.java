@@ -17,9 +17,9 @@ import java.util.stream.Stream;
  * @param operation what clients do
  * @param clients requests under way
  * @param connections connections to the leader
- * @param warmUpOps requests before measuring, the same number for every product. A JVM compiles some 600,000 puts long,
+ * @param warmUpOps requests before measuring; a twentieth for a product without a JIT. A JVM compiles some 600,000 puts long,
  *     and as many gets: what its compilers need is to be over by then, as it is after a minute of any service
- * @param ops requests measured; few enough that three members' syncs do not exhaust the disk's allowance
+ * @param ops requests measured, unless the time is over before; few enough that three members' syncs do not exhaust the disk's allowance
  * @param keys how many keys or leases there are, 0 for as many as the comparison has; if there are any, used in turn
  * @param rate requests per second, 0 for as many as the clients manage
  * @param anyMember whether connections are spread over all members, whatever the comparison does
@@ -38,6 +38,9 @@ public record Case(
         boolean anyMember,
         Audience audience,
         String unwatched) {
+    /** How long a case is measured at most. */
+    private static final Duration TIME = Duration.ofSeconds(10);
+
     /** The cases of a comparison, in the order in which they run on a cluster. */
     private static final List<Case> USUAL = List.of(
             new Case("get-fresh", Operation.GET, 100, 10, 600_000, 120_000),
@@ -51,6 +54,17 @@ public record Case(
 
     /** Cases that not every API has, and that run when they are asked for. */
     private static final List<Case> FURTHER = List.of(
+            new Case("put-cold", Operation.PUT, 100, 10, 0, Integer.MAX_VALUE),
+            new Case("range", Operation.RANGE, 10, 10, 20_000, 20_000),
+            new Case("lock", Operation.LOCK, 100, 10, 60_000, 30_000).onKeys(10_000, 0),
+            new Case("put-100-on-100", Operation.PUT, 100, 100, 150_000, 60_000),
+            new Case("get-100-on-100", Operation.GET, 100, 100, 100_000, 60_000),
+            new Case("put-100-more-watchers", Operation.PUT, 100, 10, 20_000, 120_000)
+                    .watchedBy(new Audience(10_000, 10, true), ""),
+            renewals("renew-more-leases", 1000, 10, 200_000, false).onKeys(10_000, 0),
+            new Case("register", Operation.PUT, 30, 30, 30_000, 20_000),
+            renewals("heartbeat", 100, 100, 100_000, false).onKeys(10_000, 0),
+            new Case("fetch", Operation.GET, 4, 4, 3_000, 5_000),
             new Case("create-100", Operation.CREATE, 100, 10, 150_000, 100_000),
             renewals("renew-100", 100, 10, 500_000, true),
             renewals("renew-100-leader", 100, 10, 200_000, false),
@@ -122,6 +136,11 @@ public record Case(
         return USUAL;
     }
 
+    /** Tells if it is about what members do first of all. */
+    boolean isCold() {
+        return warmUpOps == 0;
+    }
+
     /** Tells if this case needs leases or watches as etcd has them. */
     boolean isEtcdOnly() {
         return (FURTHER.contains(this) && operation != Operation.CREATE) || operation == Operation.TXN;
@@ -146,7 +165,7 @@ public record Case(
                         + Arrays.toString(all.stream().map(Case::name).toArray())));
     }
 
-    LoadPlan plan(int valueBytes, long keySpace, double scale, List<Long> pids) {
+    LoadPlan plan(int valueBytes, long keySpace, double scale, boolean hasJit, List<Long> pids) {
         long count = keys == 0 ? keySpace : keys;
         Workload workload = new Workload(Mix.only(operation), 16, valueBytes, count, keys > 0, 1);
         return new LoadPlan(
@@ -157,11 +176,11 @@ public record Case(
                 false,
                 clients,
                 1,
-                scaled(warmUpOps, scale),
+                scaled(warmUpOps, hasJit ? scale : scale / 20),
                 scaled(ops, scale),
-                Duration.ofMinutes(2),
+                TIME,
                 pids,
-                operation == Operation.RENEW,
+                operation == Operation.RENEW || operation == Operation.LOCK,
                 audience);
     }
 

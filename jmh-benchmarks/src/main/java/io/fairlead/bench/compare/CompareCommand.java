@@ -28,14 +28,15 @@ public final class CompareCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "PEER",
             defaultValue = "etcd",
-            description = "etcd, zookeeper, or both (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Some of etcd, zookeeper, eureka and paths of other etcds, or none (default: ${DEFAULT-VALUE}).")
     private List<String> peers = new ArrayList<>();
 
     @Option(names = "--only-peers", description = "Leave Fairlead out.")
     private boolean onlyPeers;
 
-    @Option(names = "--zookeeper-door", description = "Ask Fairlead in ZooKeeper's protocol.")
-    private boolean zooKeeperDoor;
+    @Option(names = "--by", description = "How clients come in: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Way way = Way.GRPC;
 
     @Mixin
     private final GroupOptions group = new GroupOptions();
@@ -112,16 +113,26 @@ public final class CompareCommand implements Callable<Integer> {
     private List<Product> products() {
         List<Product> products = new ArrayList<>();
         if (!onlyPeers) {
-            EtcdLike fairlead = EtcdLike.fairlead(group.distribution(), fairleadFlags);
-            products.add(zooKeeperDoor ? new ZooKeeperDoor(fairlead) : fairlead);
+            products.add(EtcdLike.fairlead(group.distribution(), fairleadFlags).by(way));
         }
         for (String peer : peers) {
             switch (peer) {
-                case "etcd" -> products.add(EtcdLike.etcd(etcdFlags));
+                case "etcd" -> products.add(EtcdLike.etcd(etcdFlags).by(way));
                 case "zookeeper" -> products.add(new ZooKeeper());
-                default ->
-                    throw new IllegalArgumentException("unknown peer '" + peer + "', expected etcd or zookeeper");
+                case "eureka" -> products.add(new Eureka());
+                case "none" -> {}
+                default -> {
+                    if (!peer.contains("/")) {
+                        throw new IllegalArgumentException(
+                                "unknown peer '" + peer + "', expected etcd, zookeeper, eureka, none or a path");
+                    }
+                    products.add(EtcdLike.etcd(etcdFlags).at(Path.of(peer)).by(way));
+                }
             }
+        }
+        if (products.stream().map(Product::name).distinct().count() < products.size()) {
+            throw new IllegalArgumentException(
+                    "two peers have the same name: call the file of one otherwise, as etcd-3.7");
         }
         return products;
     }
@@ -134,6 +145,7 @@ public final class CompareCommand implements Callable<Integer> {
         products.forEach(product -> who.put(product.name(), product.describe()));
         json.put("products", who);
         json.put("members", group.members());
+        json.put("by", way.name());
         json.put("value_bytes", valueBytes);
         json.put("key_space", keySpace);
         json.put("target", anyMember ? "all members" : "leader");

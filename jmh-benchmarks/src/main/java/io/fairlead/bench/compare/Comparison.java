@@ -68,7 +68,11 @@ final class Comparison {
         List<Outcome> outcomes = new ArrayList<>();
         try (Cluster cluster =
                 new Cluster(product, directory.resolve(product.name() + "-" + round), settings.members())) {
-            load(product, cluster, settings.anyMember()).run(Case.fillPlan(settings.valueBytes(), settings.keySpace()));
+            product.prepare(cluster.awaitLeader());
+            if (!cases.stream().allMatch(Case::isCold)) {
+                load(product, cluster, settings.anyMember())
+                        .run(Case.fillPlan(settings.valueBytes(), settings.keySpace()));
+            }
             for (Case test : cases) {
                 if (test.isEtcdOnly() && product instanceof ZooKeeper) {
                     continue;
@@ -109,7 +113,12 @@ final class Comparison {
             throws IOException, InterruptedException {
         double before = probe.syncsPerSecond();
         LoadResult result = load(product, cluster, settings.anyMember() || test.anyMember())
-                .run(test.plan(settings.valueBytes(), settings.keySpace(), settings.scale(), cluster.pids()));
+                .run(test.plan(
+                        settings.valueBytes(),
+                        settings.keySpace(),
+                        settings.scale(),
+                        product.hasJit(),
+                        cluster.pids()));
         double after = probe.syncsPerSecond();
         boolean held = probe.isThrottled(before) || probe.isThrottled(after);
         return Outcome.of(product.name(), test.name(), round, result).onDisk(before, after, held);

@@ -1,9 +1,14 @@
 package io.fairlead.bench.compare;
 
+import io.fairlead.bench.http1.HttpRequests;
+import io.fairlead.bench.http1.HttpSession;
 import io.fairlead.bench.http2.GrpcSessions;
 import io.fairlead.bench.http2.LeaderProbe;
+import io.fairlead.bench.http2.SignIn;
 import io.fairlead.bench.load.SessionFactory;
 import io.fairlead.bench.load.Workload;
+import io.fairlead.bench.measure.MetricsPage;
+import io.fairlead.bench.zookeeper.ZooKeeperSessions;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,19 +23,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** etcd, and what takes its flags and speaks its protocols. */
 final class EtcdLike implements Product {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
+    /** How far a port for TLS or for ZooKeeper is from the plain one. */
+    private static final int SECOND_PORT = 50;
 
     private final String name;
     private final Path program;
     private final String hint;
     private final List<String> moreFlags;
     private final int firstPort;
+    private final Way way;
+    private String token = "";
 
-    private EtcdLike(String name, Path program, String hint, List<String> moreFlags, int firstPort) {
+    private EtcdLike(String name, Path program, String hint, List<String> moreFlags, int firstPort, Way way) {
+        this.way = way;
         this.name = name;
         this.program = program;
         this.hint = hint;
@@ -43,7 +53,12 @@ final class EtcdLike implements Product {
         List<String> flags = new ArrayList<>(List.of("--log-level", "error", "--quota-backend-bytes", "8589934592"));
         flags.addAll(moreFlags);
         return new EtcdLike(
-                "etcd", Path.of("/usr/bin/etcd"), "install it with: apt-get install etcd-server", flags, 24790);
+                "etcd",
+                Path.of("/usr/bin/etcd"),
+                "install it with: apt-get install etcd-server",
+                flags,
+                24790,
+                Way.GRPC);
     }
 
     /** Fairlead as built. */
@@ -53,7 +68,8 @@ final class EtcdLike implements Product {
                 home.resolve("bin/kv-server"),
                 "build it with: ./mvnw -pl kv-server -am -DskipTests package",
                 moreFlags,
-                24890);
+                24890,
+                Way.GRPC);
     }
 
     /**
@@ -104,7 +120,8 @@ final class EtcdLike implements Product {
     @Override
     public Member start(Path directory, int number, int size) throws IOException {
         String clientUrl = "http://127.0.0.1:" + clientPort(number);
-        String peerUrl = "http://127.0.0.1:" + peerPort(number);
+        String peerUrl = peerUrl(number);
+        int secondPort = clientPort(number) + SECOND_PORT;
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
                 "--name",
@@ -112,7 +129,7 @@ final class EtcdLike implements Product {
                 "--data-dir",
                 directory.resolve("data").toString(),
                 "--listen-client-urls",
-                clientUrl,
+                way == Way.TLS ? clientUrl + ",https://127.0.0.1:" + secondPort : clientUrl,
                 "--advertise-client-urls",
                 clientUrl,
                 "--listen-peer-urls",
@@ -123,8 +140,13 @@ final class EtcdLike implements Product {
                 "new",
                 "--initial-cluster",
                 IntStream.range(0, size)
-                        .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + peerPort(i))
+                        .mapToObj(i -> "m" + i + "=" + peerUrl(i))
                         .collect(Collectors.joining(","))));
+        if (way == Way.TLS) {
+            command.addAll(List.of("--auto-tls", "--peer-auto-tls"));
+        } else if (way == Way.ZOOKEEPER) {
+            command.add("--zookeeper-port=" + secondPort);
+        }
         command.addAll(moreFlags);
         return new Member(
                 command,
@@ -133,28 +155,44 @@ final class EtcdLike implements Product {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(number)));
     }
 
-    /** The same with one more flag. */
-    EtcdLike with(String flag) {
-        return new EtcdLike(
-                name,
-                program,
-                hint,
-                Stream.concat(moreFlags.stream(), Stream.of(flag)).toList(),
-                firstPort);
+    /** The same for clients that come in another way. */
+    EtcdLike by(Way other) {
+        return new EtcdLike(name, program, hint, moreFlags, firstPort, other);
     }
 
-    int clientPort(int number) {
+    /** Another version of the same, which is called like its file. */
+    EtcdLike at(Path other) {
+        return new EtcdLike(
+                other.toFile().getName(), other.toAbsolutePath(), "name a program", moreFlags, firstPort, way);
+    }
+
+    private int clientPort(int number) {
         return firstPort + 2 * number;
     }
 
-    private int peerPort(int number) {
-        return firstPort + 2 * number + 1;
+    private String peerUrl(int number) {
+        return (way == Way.TLS ? "https" : "http") + "://127.0.0.1:" + (clientPort(number) + 1);
+    }
+
+    @Override
+    public void prepare(Member leader) throws IOException {
+        if (way == Way.AUTH) {
+            token = SignIn.enable(leader.client());
+        }
+    }
+
+    @Override
+    public boolean hasJit() {
+        return name.equals("fairlead");
     }
 
     @Override
     public boolean isLeader(Member member) {
         try {
-            return LeaderProbe.isLeader(member.client());
+            return way == Way.AUTH ? MetricsPage.leads(member.client()) : LeaderProbe.isLeader(member.client());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         } catch (IOException e) {
             return false; // It does not answer, or not yet with sense.
         }
@@ -163,6 +201,15 @@ final class EtcdLike implements Product {
     @Override
     public SessionFactory sessions(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload) {
-        return new GrpcSessions(channelType, endpoints, workload, CALL_TIMEOUT, false);
+        List<InetSocketAddress> second = endpoints.stream()
+                .map(one -> new InetSocketAddress(one.getAddress(), one.getPort() + SECOND_PORT))
+                .toList();
+        return switch (way) {
+            case GRPC, AUTH -> new GrpcSessions(channelType, endpoints, workload, CALL_TIMEOUT, false, token);
+            case TLS -> new GrpcSessions(channelType, second, workload, CALL_TIMEOUT, true, token);
+            case GATEWAY -> HttpSession.factory(channelType, endpoints, HttpRequests.gateway(workload));
+            case EUREKA -> HttpSession.factory(channelType, endpoints, HttpRequests.eureka());
+            case ZOOKEEPER -> new ZooKeeperSessions(channelType, second, workload);
+        };
     }
 }

@@ -32,6 +32,14 @@ interface Product {
      */
     Member start(Path directory, int number, int size) throws IOException;
 
+    /** Does what a new group needs before there is load. */
+    default void prepare(Member leader) throws IOException {}
+
+    /** Whether it is compiled while it runs, and so has to be warmed up at length. */
+    default boolean hasJit() {
+        return true;
+    }
+
     /** Tells if this member leads; false if it does not, or does not answer. */
     boolean isLeader(Member member);
 

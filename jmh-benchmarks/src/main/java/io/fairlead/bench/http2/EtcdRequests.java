@@ -4,10 +4,13 @@ import io.fairlead.bench.load.Operation;
 import io.fairlead.bench.load.Template;
 import io.fairlead.bench.load.Workload;
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /** The requests of etcd's KV service that the load consists of. */
 final class EtcdRequests {
     private static final int LEASE_TARGET = 4;
+    private static final int PAGE = 100;
     /** All keys begin with a k. */
     private static final byte[] AFTER_ALL_KEYS = {'l'};
 
@@ -17,7 +20,9 @@ final class EtcdRequests {
     static String path(Operation operation) {
         return switch (operation) {
             case PUT, ATTACH, CREATE -> "/etcdserverpb.KV/Put";
-            case GET, SGET -> "/etcdserverpb.KV/Range";
+            case LOCK -> "/v3lockpb.Lock/Lock";
+            case UNLOCK -> "/v3lockpb.Lock/Unlock";
+            case GET, SGET, RANGE -> "/etcdserverpb.KV/Range";
             case TXN -> "/etcdserverpb.KV/Txn";
             case GRANT -> "/etcdserverpb.Lease/LeaseGrant";
             case RENEW -> "/etcdserverpb.Lease/LeaseKeepAlive";
@@ -33,6 +38,9 @@ final class EtcdRequests {
             case PUT, CREATE -> put(key, value);
             case GET -> range(key);
             case SGET -> range(key).number(7, 1);
+            case RANGE -> range(key).bytes(2, AFTER_ALL_KEYS).number(3, PAGE);
+            case LOCK -> new ProtoWriter().bytes(1, key).number(2, Template.FIRST_LEASE);
+            case UNLOCK -> new ProtoWriter().bytes(1, holder(key));
             case TXN -> txn(key, value);
             case GRANT ->
                 new ProtoWriter().number(1, workload.leases().ttlSeconds()).number(2, Template.LEASE_HOLE);
@@ -46,6 +54,15 @@ final class EtcdRequests {
                 workload.keyBytes(),
                 workload.valueBytes(),
                 workload.leases().keysEach());
+    }
+
+    /** The key that holds a lock. */
+    private static byte[] holder(byte[] name) {
+        byte[] lease = ("/" + Long.toHexString(Template.FIRST_LEASE)).getBytes(StandardCharsets.US_ASCII);
+        return ByteBuffer.allocate(name.length + lease.length)
+                .put(name)
+                .put(lease)
+                .array();
     }
 
     private static ProtoWriter put(byte[] key, byte[] value) {

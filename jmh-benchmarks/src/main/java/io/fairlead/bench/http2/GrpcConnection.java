@@ -26,6 +26,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private static final String LEASE_EXISTS = "lease already exists";
 
     private final String authority;
+    private final String token;
     private final CompletableFuture<GrpcConnection> ready = new CompletableFuture<>();
     private final ResponseHeaders responseHeaders = new ResponseHeaders();
     private final Streams streams = new Streams();
@@ -42,7 +43,8 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private int received;
     private @Nullable String closedBecause;
 
-    GrpcConnection(String authority) {
+    GrpcConnection(String authority, String token) {
+        this.token = token;
         this.authority = authority;
     }
 
@@ -359,7 +361,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         }
         Frames.settingsAck(out());
         if (requestHeaders == null) {
-            requestHeaders = new RequestHeaders(authority, tableBytes);
+            requestHeaders = new RequestHeaders(authority, token, tableBytes);
             ready.complete(this);
         }
     }

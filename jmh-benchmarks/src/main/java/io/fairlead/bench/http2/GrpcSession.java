@@ -29,6 +29,7 @@ final class GrpcSession implements Session {
     private final EventLoop loop;
     private final Bootstrap bootstrap;
     private final @Nullable SslContext tls;
+    private final String token;
     private final List<InetSocketAddress> endpoints;
     private final long callTimeoutNanos;
     private final Template[] templates;
@@ -46,6 +47,7 @@ final class GrpcSession implements Session {
             EventLoop loop,
             Bootstrap bootstrap,
             @Nullable SslContext tls,
+            String token,
             List<InetSocketAddress> endpoints,
             int firstEndpoint,
             Workload workload,
@@ -53,6 +55,7 @@ final class GrpcSession implements Session {
         this.loop = loop;
         this.bootstrap = bootstrap;
         this.tls = tls;
+        this.token = token;
         this.endpoints = endpoints;
         this.endpoint = firstEndpoint % endpoints.size();
         this.callTimeoutNanos = callTimeoutNanos;
@@ -74,7 +77,7 @@ final class GrpcSession implements Session {
             return;
         }
         InetSocketAddress address = endpoints.get(endpoint);
-        GrpcConnection fresh = new GrpcConnection(address.getHostString() + ":" + address.getPort());
+        GrpcConnection fresh = new GrpcConnection(address.getHostString() + ":" + address.getPort(), token);
         ChannelFuture connecting = bootstrap
                 .clone()
                 .group(loop)
@@ -148,6 +151,32 @@ final class GrpcSession implements Session {
 
     @Override
     public void issue(Operation operation, long key, Call call) {
+        send(operation, key, operation == Operation.LOCK ? new Unlocking(key, call) : call);
+    }
+
+    /** Gives a lock back as soon as it is taken; only then is the call answered. */
+    private final class Unlocking extends Call {
+        private final long key;
+        private final Call whole;
+
+        Unlocking(long key, Call whole) {
+            this.key = key;
+            this.whole = whole;
+            sentNanos = whole.sentNanos();
+        }
+
+        @Override
+        public void onAnswer(boolean found) {
+            send(Operation.UNLOCK, key, whole);
+        }
+
+        @Override
+        public void onError(String error) {
+            whole.onError(error);
+        }
+    }
+
+    private void send(Operation operation, long key, Call call) {
         GrpcConnection present = connection;
         if (present == null) {
             call.onError("not connected");

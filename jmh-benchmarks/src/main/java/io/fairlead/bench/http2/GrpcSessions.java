@@ -29,6 +29,7 @@ public final class GrpcSessions implements SessionFactory {
     private final Workload workload;
     private final Duration callTimeout;
     private final @Nullable SslContext tls;
+    private final String token;
 
     /**
      * @param channelType fits the event loops
@@ -36,13 +37,16 @@ public final class GrpcSessions implements SessionFactory {
      * @param workload shapes the requests
      * @param callTimeout after which a call has failed
      * @param isSecure whether TLS is spoken, with whatever certificate a server has
+     * @param token of the user who calls; empty for none
      */
     public GrpcSessions(
             Class<? extends SocketChannel> channelType,
             List<InetSocketAddress> endpoints,
             Workload workload,
             Duration callTimeout,
-            boolean isSecure) {
+            boolean isSecure,
+            String token) {
+        this.token = token;
         this.bootstrap = new Bootstrap()
                 .channel(channelType)
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -71,6 +75,6 @@ public final class GrpcSessions implements SessionFactory {
 
     @Override
     public CompletionStage<Session> open(EventLoop loop, int number) {
-        return new GrpcSession(loop, bootstrap, tls, endpoints, number, workload, callTimeout.toNanos()).open();
+        return new GrpcSession(loop, bootstrap, tls, token, endpoints, number, workload, callTimeout.toNanos()).open();
     }
 }

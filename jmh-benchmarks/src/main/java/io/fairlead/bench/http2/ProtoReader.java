@@ -2,6 +2,7 @@ package io.fairlead.bench.http2;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 
 /** Goes through the fields of a protobuf message where it lies, without an object for any of them. Used again and again. */
 final class ProtoReader {
@@ -60,6 +61,11 @@ final class ProtoReader {
     /** The first eight bytes of a field that has them. */
     long firstLong() {
         return in.getLong(at - (int) value);
+    }
+
+    /** The field as text. */
+    String text() {
+        return in.toString(at - (int) value, (int) value, StandardCharsets.UTF_8);
     }
 
     private long varint() {

@@ -23,13 +23,18 @@ final class RequestHeaders {
     private static final int ENTRY_OVERHEAD = 32;
 
     private final String authority;
+    private final String token;
     private final List<String> table = new ArrayList<>();
     private final byte[][] blocks = new byte[Operation.count()][];
     private final int[] blockTableSizes = new int[Operation.count()];
     private int room;
 
-    /** @param tableBytes the size of the table that the server allows */
-    RequestHeaders(String authority, int tableBytes) {
+    /**
+     * @param token of the user who calls; empty for none
+     * @param tableBytes the size of the table that the server allows
+     */
+    RequestHeaders(String authority, String token, int tableBytes) {
+        this.token = token;
         this.authority = authority;
         this.room = Math.min(tableBytes, 4096);
         Arrays.fill(blockTableSizes, -1);
@@ -62,6 +67,9 @@ final class RequestHeaders {
         field("content-type", NAME_CONTENT_TYPE, "application/grpc", out);
         field("te", 0, "trailers", out);
         field("user-agent", NAME_USER_AGENT, "fairlead-bench", out);
+        if (!token.isEmpty()) {
+            field("token", 0, token, out);
+        }
     }
 
     private void field(String name, int nameIndex, String value, ByteBuf out) {

@@ -34,7 +34,7 @@ final class UnaryCall {
         ByteBuf out = Unpooled.buffer();
         Frames.hello(1 << 20, out);
         ByteBuf block = Unpooled.buffer();
-        new RequestHeaders(authority, 0).write(path, block);
+        new RequestHeaders(authority, "", 0).write(path, block);
         Frames.header(block.readableBytes(), Frames.HEADERS, Frames.END_HEADERS, 1, out);
         out.writeBytes(block);
         Frames.header(GRPC_PREFIX_BYTES + message.length, Frames.DATA, Frames.END_STREAM, 1, out);

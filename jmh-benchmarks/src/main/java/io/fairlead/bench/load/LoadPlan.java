@@ -92,8 +92,9 @@ public record LoadPlan(
     }
 
     LoadPlan filling() {
-        boolean leases =
-                workload.mix().contains(Operation.RENEW) || workload.mix().contains(Operation.ATTACH);
+        boolean leases = workload.mix().contains(Operation.RENEW)
+                || workload.mix().contains(Operation.ATTACH)
+                || workload.mix().contains(Operation.LOCK);
         Workload fill = workload.with(leases ? Operation.GRANT : Operation.PUT, true);
         int width = (int) Math.min(Math.max(clients, 64L), fill.keySpace());
         return new LoadPlan(

@@ -24,7 +24,13 @@ public enum Operation {
     /** The same for this key and all that have a higher number. */
     WATCH_FROM(8, "watch-from"),
     /** Creates a sequential node of ZooKeeper; to etcd it is a put. */
-    CREATE(9, "create");
+    CREATE(9, "create"),
+    /** Reads the first hundred of all keys from this one on, linearizable, as a page of a list does. */
+    RANGE(10, "range"),
+    /** Takes the lock that is named like the key, under the first lease, and gives it back. */
+    LOCK(11, "lock"),
+    /** The second half of that. */
+    UNLOCK(12, "unlock");
 
     private static final Operation[] ALL = values();
 

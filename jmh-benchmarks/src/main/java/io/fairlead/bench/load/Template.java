@@ -17,7 +17,9 @@ public final class Template {
     /** Stands for the number of a lease in a request to be made a template. Its varint has nine bytes, as all of them. */
     public static final long LEASE_HOLE = 0x7edc_ba98_7654_3210L;
 
-    private static final long FIRST_LEASE = 1L << 60;
+    /** The number of the lease of key 0. */
+    public static final long FIRST_LEASE = 1L << 60;
+
     private static final int LEASE_BYTES = 9;
 
     private final byte[] bytes;

@@ -31,6 +31,11 @@ public final class MetricsPage {
         return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
+    /** Whether a member says that it leads; it tells that to those who are no user, too. */
+    public static boolean leads(InetSocketAddress member) throws IOException, InterruptedException {
+        return of(member).contains("\netcd_server_is_leader 1");
+    }
+
     /** Bytes in use in a member's heap. */
     public static long heapBytes(InetSocketAddress member) throws IOException, InterruptedException {
         return heapBytes(of(member));

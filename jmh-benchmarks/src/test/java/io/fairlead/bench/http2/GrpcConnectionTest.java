@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class GrpcConnectionTest {
     private static final Workload WORKLOAD = new Workload(Mix.only(Operation.PUT), 4, 3, 100, false, 1);
 
-    private final GrpcConnection connection = new GrpcConnection("127.0.0.1:2379");
+    private final GrpcConnection connection = new GrpcConnection("127.0.0.1:2379", "");
     private final EmbeddedChannel channel = new EmbeddedChannel(connection);
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();

@@ -1,0 +1,106 @@
+package io.fairlead.bench.compare;
+
+import io.fairlead.bench.http1.HttpRequests;
+import io.fairlead.bench.http1.HttpSession;
+import io.fairlead.bench.load.SessionFactory;
+import io.fairlead.bench.load.Workload;
+import io.netty.channel.socket.SocketChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Spring Cloud's Eureka servers, which tell each other what they hear, later and in batches, and keep nothing on disk. */
+final class Eureka implements Product {
+    private static final int FIRST_PORT = 24_690;
+
+    private final Path jar = Path.of(
+                    System.getProperty("bench.home", "jmh-benchmarks"), "peers/eureka/target/eureka-1.jar")
+            .toAbsolutePath();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @Override
+    public String name() {
+        return "eureka";
+    }
+
+    @Override
+    public String describe() {
+        return "Eureka of Spring Cloud, as peers/eureka has it";
+    }
+
+    @Override
+    public void check() throws IOException {
+        if (!Files.exists(jar)) {
+            throw new IOException(
+                    "there is no " + jar + "; build it with: ./mvnw -f jmh-benchmarks/peers/eureka package");
+        }
+    }
+
+    /** Eureka tells itself from its peers by the host alone, so each has an address of its own. */
+    @Override
+    public Member start(Path directory, int number, int size) throws IOException {
+        String all = IntStream.range(0, size)
+                .mapToObj(peer -> "http://" + host(peer) + ":" + (FIRST_PORT + peer) + "/eureka/")
+                .collect(Collectors.joining(","));
+        return new Member(
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx2g",
+                        "-XX:+UseSerialGC",
+                        "-jar",
+                        jar.toString(),
+                        "--server.address=" + host(number),
+                        "--server.port=" + (FIRST_PORT + number),
+                        "--server.tomcat.max-keep-alive-requests=-1",
+                        "--logging.level.root=error",
+                        "--eureka.instance.hostname=" + host(number),
+                        "--eureka.client.service-url.defaultZone=" + all,
+                        "--eureka.client.register-with-eureka=false",
+                        "--eureka.client.fetch-registry=false"),
+                Map.of(),
+                directory,
+                new InetSocketAddress(host(number), FIRST_PORT + number));
+    }
+
+    private static String host(int number) {
+        return "127.0.0." + (number + 1);
+    }
+
+    /** Nobody leads: whoever answers will do. */
+    @Override
+    public boolean isLeader(Member member) {
+        URI apps = URI.create("http://" + member.client().getHostString() + ":"
+                + member.client().getPort() + "/eureka/apps/delta");
+        try {
+            return http.send(
+                                    HttpRequest.newBuilder(apps)
+                                            .timeout(Duration.ofSeconds(30))
+                                            .build(),
+                                    HttpResponse.BodyHandlers.discarding())
+                            .statusCode()
+                    == 200;
+        } catch (IOException e) {
+            return false; // It does not listen yet.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    @Override
+    public SessionFactory sessions(
+            Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload) {
+        return HttpSession.factory(channelType, endpoints, HttpRequests.eureka());
+    }
+}

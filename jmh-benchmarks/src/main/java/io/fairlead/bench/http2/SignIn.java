@@ -1,0 +1,54 @@
+package io.fairlead.bench.http2;
+
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+/** Has a cluster ask for users, and is one of them. Blocks. */
+public final class SignIn {
+    private static final String USER = "bench";
+    private static final int READ_AND_WRITE = 2;
+    private static final int TOKEN = 2;
+
+    private SignIn() {}
+
+    /** Turns authentication on. Returns the token of a user who is not root, and may use the keys of a load. */
+    public static String enable(InetSocketAddress member) throws IOException {
+        for (String name : List.of("root", USER)) {
+            call(member, "UserAdd", twice(name));
+            call(member, "RoleAdd", new ProtoWriter().bytes(1, bytes(name)));
+            call(member, "UserGrantRole", twice(name));
+        }
+        ProtoWriter permission =
+                new ProtoWriter().number(1, READ_AND_WRITE).bytes(2, bytes("k")).bytes(3, bytes("l"));
+        call(
+                member,
+                "RoleGrantPermission",
+                new ProtoWriter().bytes(1, bytes(USER)).message(2, permission));
+        call(member, "AuthEnable", new ProtoWriter());
+        ByteBuf answer = call(member, "Authenticate", twice(USER));
+        ProtoReader fields = new ProtoReader().over(answer, answer.readerIndex(), answer.writerIndex());
+        while (fields.next()) {
+            if (fields.field() == TOKEN) {
+                return fields.text();
+            }
+        }
+        throw new IOException(member + " gives no token");
+    }
+
+    /** A user's name is its password and its role, too. */
+    private static ProtoWriter twice(String name) {
+        return new ProtoWriter().bytes(1, bytes(name)).bytes(2, bytes(name));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static ByteBuf call(InetSocketAddress member, String method, ProtoWriter request) throws IOException {
+        return UnaryCall.call(member, "/etcdserverpb.Auth/" + method, request.toByteArray(), Duration.ofSeconds(30));
+    }
+}
