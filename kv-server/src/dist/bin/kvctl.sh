@@ -21,4 +21,6 @@ log=-Dlogback.configurationFile=$home/conf/logback-tools.xml
 # machine's network cards and load Java's flight recorder.
 options="-Xlog:cds*=off -Xshare:auto -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dio.netty.machineId=00:00:00:00:00:01"
 options="$options -Dio.netty.processId=1 -Dio.netty.allocator.type=unpooled -Dio.netty.leakDetection.level=disabled"
-options="$options -Dio.netty.jfr.enabled=false"
+options="$options -Dio.netty.jfr.enabled=false -XX:-UsePerfData"
+# picocli would search all jars for Groovy, and load types that no option has.
+options="$options -Dpicocli.disable.closures=true -Dpicocli.converters.excludes=java.sql.+,java.time..+"
