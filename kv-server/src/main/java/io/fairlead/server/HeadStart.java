@@ -1,14 +1,13 @@
 package io.fairlead.server;
 
 import io.fairlead.kv.rocks.NativeLibrary;
-import io.fairlead.server.front.FrontEnd;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another core prepare the libraries that the first member of a JVM comes to later: most of its start is the loading of
- * classes, one after the other. Whatever fails here fails again where it is needed, and is told there.
+ * Has another core unpack and load RocksDB for the first member of a JVM. What fails here fails again where it is needed, and is told
+ * there. Not Vert.x as well: it shares Netty with the transport, and two threads that initialise those classes can wait for each other.
  */
 final class HeadStart {
     private static final Logger LOG = LoggerFactory.getLogger(HeadStart.class);
@@ -27,7 +26,7 @@ final class HeadStart {
     private static void prepare() {
         try {
             NativeLibrary.load();
-            FrontEnd.prepare();
+
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("a library cannot be prepared", e);
         }

@@ -92,7 +92,9 @@ public final class FrontEnd implements AutoCloseable {
             SidePorts metrics,
             SidePorts... doors) {
         int loops = loops();
-        Vertx vertx = vertx(loops);
+        Vertx vertx = PlainPorts.watched(Vertx.builder()
+                        .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(loops)))
+                .build();
         GrpcServer grpcWeb = GrpcServer.server(
                         vertx, new GrpcServerOptions().setMaxMessageSize(grpcDoor.maxMessageBytes()))
                 .callHandler(grpcDoor);
@@ -128,19 +130,6 @@ public final class FrontEnd implements AutoCloseable {
             frontEnd.close();
             throw new StartException("interrupted while opening the client port", e);
         }
-    }
-
-    private static Vertx vertx(int loops) {
-        return PlainPorts.watched(Vertx.builder()
-                        .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(loops)))
-                .build();
-    }
-
-    /** Loads most of what {@link #open} needs; nothing stays open. */
-    public static void prepare() {
-        Vertx vertx = vertx(1);
-        vertx.createHttpServer().requestHandler(GrpcServer.server(vertx));
-        await(vertx.close());
     }
 
     /** How many event loops share the connections. */

@@ -34,8 +34,7 @@ final class Client implements AutoCloseable {
     private static final long LONGEST_TIMEOUT_MILLIS = 99_999_999;
 
     private final Access access;
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kvctl", true), NioIoHandler.newFactory());
+    private final EventLoopGroup loop = newLoop();
     private final Map<Endpoint, Connection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger preferred = new AtomicInteger();
     private volatile @Nullable String token;
@@ -210,5 +209,10 @@ final class Client implements AutoCloseable {
     @Override
     public void close() {
         Future<?> unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+
+    private static EventLoopGroup newLoop() {
+        HeadStart.await();
+        return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kvctl", true), NioIoHandler.newFactory());
     }
 }

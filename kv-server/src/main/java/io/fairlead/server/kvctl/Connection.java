@@ -99,18 +99,6 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /** Has another core load Netty while the command line is read. Nobody is called. */
-    static void prepare() {
-        Thread thread = new Thread(
-                () -> {
-                    Http2FrameCodecBuilder.forClient().build();
-                    new NioSocketChannel().unsafe().closeForcibly();
-                },
-                "head-start");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
     private static String reason(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;

@@ -25,7 +25,7 @@ public final class FirstCommands {
     /** The entry point; takes where the member serves clients. */
     public static void main(String[] arguments) {
         Kvctl.logShortly();
-        Connection.prepare();
+        HeadStart.begin();
         Terminal terminal = Terminal.ofProcess(System.getenv());
         for (String command : COMMANDS) {
             int unused = Kvctl.run(terminal, Map.of("KVCTL_ENDPOINTS", arguments[0]), command.split(" ", -1));

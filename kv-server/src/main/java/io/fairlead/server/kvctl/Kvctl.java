@@ -113,7 +113,7 @@ public final class Kvctl {
     /** The entry point. */
     public static void main(String[] arguments) {
         logShortly();
-        Connection.prepare();
+        HeadStart.begin();
         Map<String, String> environment = System.getenv();
         System.exit(run(Terminal.ofProcess(environment), environment, Text.whole(arguments)));
     }
