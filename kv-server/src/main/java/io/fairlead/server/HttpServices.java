@@ -26,10 +26,12 @@ import io.fairlead.server.rest.RegistryRoutes;
 import io.fairlead.server.rest.ReleaseRoutes;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.spring.SpringRoutes;
+import io.fairlead.server.tls.TlsPort;
 import io.fairlead.server.web.WebRoutes;
 import io.fairlead.server.xds.XdsDoor;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
+import java.util.Optional;
 
 /** The registry and the config centre, and the doors to them over HTTP: their own, and those of others' clients. */
 final class HttpServices implements AutoCloseable {
@@ -49,23 +51,32 @@ final class HttpServices implements AutoCloseable {
     }
 
     /**
-     * Opens them on {@code replica}.
+     * Opens them.
      *
-     * @param vitals of this member; closed with this
-     * @param peerPages where other members ask about this one
+     * @param peerTls how other members are asked about themselves
      * @param rpcs gets what clients of Nacos and xDS call
      */
     static HttpServices open(
-            ServerConfig config,
-            Replica replica,
-            ExpiryBrake brake,
-            Workers workers,
-            PrometheusRegistry metrics,
-            Vitals vitals,
-            PeerPages peerPages,
-            Colleagues colleagues,
-            Rpcs rpcs) {
+            Consensus consensus, Keepers keepers, Optional<TlsPort> peerTls, PrometheusRegistry metrics, Rpcs rpcs) {
+        ServerConfig config = consensus.config();
+        Replica replica = keepers.replica();
+        ExpiryBrake brake = keepers.brake();
+        Workers workers = consensus.workers();
+        PeerPages peerPages = consensus.peerPages();
         Clock clock = Clock.systemUTC();
+        Vitals vitals = new Vitals(
+                replica,
+                consensus.store()::dbSizeBytes,
+                config.dataDirectory(),
+                Version.SERVER,
+                consensus.delays(),
+                clock,
+                workers.start("vitals"));
+        Colleagues colleagues = new Colleagues(
+                consensus.members(),
+                config.self().id(),
+                peerPages,
+                connection -> peerTls.ifPresent(port -> port.secure(connection)));
         Worker worker = workers.start("registry");
         Registry registry = new Registry(replica, clock, worker, config.minTtlSeconds(), brake);
         RegistryMetrics.register(metrics, brake);

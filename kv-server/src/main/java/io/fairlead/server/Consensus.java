@@ -1,0 +1,211 @@
+package io.fairlead.server;
+
+import io.fairlead.kv.KvOptions;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvStateMachine;
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.proto.Member;
+import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.RaftNode;
+import io.fairlead.raft.netty.NettyTransport;
+import io.fairlead.raft.netty.NettyTransportConfig;
+import io.fairlead.raft.spi.Metrics;
+import io.fairlead.raft.spi.Transport;
+import io.fairlead.raft.spi.Workers;
+import io.fairlead.server.cluster.Delays;
+import io.fairlead.server.logging.KnownNames;
+import io.fairlead.server.members.Members;
+import io.fairlead.server.members.PeerPages;
+import io.fairlead.server.members.Publication;
+import io.fairlead.server.ops.RaftMetrics;
+import io.fairlead.server.tls.TlsPort;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The lowest floor of a member: its group among the others, and the state machine that the log is applied to.
+ *
+ * @param config the options, with what the data directory and the other members know better
+ * @param named is told the names that members have published
+ */
+record Consensus(
+        ServerConfig config,
+        RaftConfig raft,
+        RaftNode node,
+        RaftGroup<KvResult> group,
+        KvStateMachine machine,
+        Members members,
+        PeerPages peerPages,
+        Delays delays,
+        BiConsumer<Long, String> named) {
+    private static final Logger LOG = LoggerFactory.getLogger(Consensus.class);
+    private static final Duration MIN_LEADER_PATIENCE = Duration.ofSeconds(1);
+
+    /** Opens log and store, and begins to talk to the others. */
+    static Consensus start(
+            ServerConfig options,
+            TlsPorts tls,
+            UnaryOperator<Transport> network,
+            PrometheusRegistry registry,
+            Starting starting)
+            throws IOException {
+        Introduced introduced = Introduced.to(DataDirectory.identify(options), tls.peers());
+        ServerConfig config = introduced.config();
+        RaftConfig raft = raftConfig(config);
+        nameInLog(config);
+        CompletableFuture<Members> known = new CompletableFuture<>();
+        PeerPages peerPages = new PeerPages(
+                config.clusterId(), () -> known.thenApply(Members::list).getNow(List.of()), Version.PAGE);
+        Delays delays = new Delays(new RaftMetrics(registry, DataDirectory.KV_GROUP), DataDirectory.KV_GROUP);
+        RaftNode node = openNode(config, tls.peers(), raft, delays, peerPages, network);
+        starting.opened(node);
+        ClusterFile cluster = ClusterFile.read(config.dataDirectory());
+        cluster.keepToken(config.clusterToken());
+        Membership membership = membership(config);
+        KvStateMachine machine = KvStateMachine.open(
+                config.dataDirectory().resolve("kv"),
+                KvOptions.forHeap(Runtime.getRuntime().maxMemory()));
+        RaftGroup<KvResult> group = node.openGroup(DataDirectory.KV_GROUP, membership, machine);
+        starting.opened(group);
+        DataDirectory.removeNamesOfOldVersions(config.dataDirectory());
+        BiConsumer<Long, String> named = meet(node, group, config);
+        Members members = new Members(
+                group, machine.store(), raft.requestTimeout(), tls.peers().isPresent() ? "https://" : "http://");
+        known.complete(members);
+        group.addListener(new LeaderLog(group, config.electionTimeout()));
+        group.addListener(new OwnAddress(group, config.self().address()));
+        introduced.peers().forEach(node::addPeer);
+        cluster.forEachName(named);
+        node.start();
+
+        return new Consensus(
+                config,
+                raft,
+                node,
+                group,
+                machine,
+                members,
+                peerPages,
+                delays,
+                named.andThen((id, name) -> keep(cluster, id, name)));
+    }
+
+    KvStore store() {
+        return machine.store();
+    }
+
+    Workers workers() {
+        return node.workers();
+    }
+
+    /** Tells the others this member's name, and where it serves clients. */
+    void publish() {
+        new Publication(
+                group,
+                machine.store(),
+                Member.newBuilder()
+                        .setID(config.self().id())
+                        .setName(config.name())
+                        .addAllClientURLs(config.advertiseClientUrls())
+                        .build(),
+                named);
+    }
+
+    private static void nameInLog(ServerConfig config) {
+        KnownNames.group(DataDirectory.KV_GROUP, "keys");
+        config.members().forEach(member -> KnownNames.member(member.id(), member.name()));
+        KnownNames.member(config.self().id(), config.name());
+    }
+
+    /**
+     * What is done when a member's name is heard. Its address may have changed since the group was told of it; where the
+     * options know better, it is looked for there. Those that were removed are remembered, too, by names that others may
+     * have taken over.
+     */
+    private static BiConsumer<Long, String> meet(RaftNode node, RaftGroup<?> group, ServerConfig config) {
+        return (id, name) -> {
+            KnownNames.member(id, name);
+            boolean isPeer = id != config.self().id()
+                    && group.configuration().members().stream().anyMatch(member -> member.id() == id);
+            config.members().stream()
+                    .filter(member -> isPeer && member.name().equals(name) && member.id() != id)
+                    .forEach(member -> node.addPeer(id, member.address()));
+        };
+    }
+
+    /** Without it this member may have to be told where the others are, should all of them move. */
+    private static void keep(ClusterFile cluster, long member, String name) {
+        try {
+            cluster.keepName(member, name);
+        } catch (IOException e) {
+            LOG.warn("the name of a member could not be written down: name={} cause={}", name, e.toString());
+        }
+    }
+
+    /** What waits and what is kept of the log takes no more than its share of a small heap. */
+    private static RaftConfig raftConfig(ServerConfig config) {
+        RaftConfig usual = RaftConfig.defaults();
+        long memory = Runtime.getRuntime().maxMemory();
+        return RaftConfig.builder()
+                .heartbeatInterval(config.heartbeatInterval())
+                .electionTimeout(config.electionTimeout())
+                .leaderPatience(leaderPatience(config))
+                .maxEntryBytes(Math.max(usual.maxEntryBytes(), config.maxMessageBytes()))
+                .maxPendingBytes(Math.min(usual.maxPendingBytes(), memory / 4))
+                .maxUncommittedBytes(Math.min(usual.maxUncommittedBytes(), memory / 4))
+                .logCacheBytes(Math.min(usual.logCacheBytes(), memory / 8))
+                .maxInflightBytes(Math.min(usual.maxInflightBytes(), memory / 16))
+                .build();
+    }
+
+    /** Longer than an election takes; whoever asks a member that is cut off is to ask the next one soon. */
+    private static Duration leaderPatience(ServerConfig config) {
+        Duration elections = config.electionTimeout().multipliedBy(4);
+        return elections.compareTo(MIN_LEADER_PATIENCE) > 0 ? elections : MIN_LEADER_PATIENCE;
+    }
+
+    private static RaftNode openNode(
+            ServerConfig config,
+            Optional<TlsPort> tls,
+            RaftConfig raft,
+            Metrics metrics,
+            PeerPages pages,
+            UnaryOperator<Transport> network) {
+        NettyTransportConfig.Builder wire = NettyTransportConfig.builder(
+                        config.clusterId(),
+                        config.self().id(),
+                        config.listenPeer().toString())
+                .advertisedAddress(config.self().address())
+                .guests(pages);
+        tls.ifPresent(port -> wire.tls(port.betweenMembers()));
+        return RaftNode.builder()
+                .clusterId(config.clusterId())
+                .memberId(config.self().id())
+                .dataDirectory(config.dataDirectory())
+                .transport(network.apply(new NettyTransport(wire.build())))
+                .config(raft)
+                .loops(1)
+                .metrics(metrics)
+                .build();
+    }
+
+    private static Membership membership(ServerConfig config) {
+        List<io.fairlead.raft.message.Member> voters =
+                config.joining() || !config.members().contains(config.self())
+                        ? List.of()
+                        : config.members().stream()
+                                .map(member -> io.fairlead.raft.message.Member.of(member.id(), member.address()))
+                                .toList();
+        return new Membership(voters, List.of());
+    }
+}

@@ -1,0 +1,96 @@
+package io.fairlead.server;
+
+import io.fairlead.kv.rocks.StorageException;
+import io.fairlead.raft.RaftException;
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.RaftNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** What has been opened of a member so far, so that a start that fails leaves nothing behind and names its cause. */
+final class Starting {
+    private final List<Runnable> helpers = new ArrayList<>();
+    private final List<Runnable> others = new ArrayList<>();
+    private @Nullable RaftNode node;
+    private @Nullable RaftGroup<?> group;
+
+    /** Notes how to stop something that works on the store by itself. */
+    void helper(Runnable stop) {
+        helpers.add(stop);
+    }
+
+    /** Notes how to stop something that a member needs until its end. */
+    void part(Runnable stop) {
+        others.add(stop);
+    }
+
+    void opened(RaftNode opened) {
+        node = opened;
+    }
+
+    void opened(RaftGroup<?> opened) {
+        group = opened;
+    }
+
+    List<Runnable> helpers() {
+        return List.copyOf(helpers);
+    }
+
+    /** Stops everything; returns what is to be thrown. */
+    StartException giveUp(Throwable failure, Path data) {
+        StartException told = failure instanceof StartException known ? known : explained(failure, data);
+        helpers.forEach(Runnable::run);
+        others.forEach(Runnable::run);
+        if (node != null) {
+            node.close();
+        }
+        return told;
+    }
+
+    private StartException explained(Throwable failure, Path data) {
+        Throwable cause = group == null ? failure : causeOf(failure, group);
+        return new StartException(problem(cause, data), cause);
+    }
+
+    /** A group that ends while its server starts takes the store with it: what fails then is not what went wrong. */
+    private static Throwable causeOf(Throwable failure, RaftGroup<?> group) {
+        group.close();
+        return group.stopped()
+                .handle((none, end) -> end == null ? failure : unwrapped(end))
+                .join();
+    }
+
+    static Throwable unwrapped(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    private static String problem(Throwable failure, Path data) {
+        String remedy = Remedy.of(failure, data);
+        if (failure instanceof StorageException) {
+            return "the store cannot be opened: " + failure.getMessage() + ": "
+                    + (remedy.isEmpty()
+                            ? "restore the data directory from a backup, or remove this member from the cluster and add"
+                                    + " it again with an empty directory"
+                            : remedy);
+        }
+        if (failure instanceof LinkageError) {
+            Throwable cause = failure;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            return "a native library cannot be loaded: " + cause.getMessage() + ": if there is none for this machine in"
+                    + " lib/native, the temporary directory must allow programs (-Djava.io.tmpdir= in FAIRLEAD_JAVA_OPTS)";
+        }
+        String message = failure instanceof IOException
+                        || failure instanceof UncheckedIOException
+                        || failure instanceof RaftException
+                ? String.valueOf(failure.getMessage())
+                : failure.toString();
+        return remedy.isEmpty() ? message : message + ": " + remedy;
+    }
+}
