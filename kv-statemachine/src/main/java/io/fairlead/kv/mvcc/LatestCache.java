@@ -18,6 +18,9 @@ final class LatestCache {
 
     private static final int FIRST_SETS = 256;
 
+    /** In place of a revision; 0 there marks a free place. */
+    private static final long ABSENT = -1;
+
     private final SipHash hash = SipHash.withRandomKey();
     private final int maxSets;
     private long[] slots;
@@ -38,6 +41,11 @@ final class LatestCache {
     boolean find(byte[] key) {
         hash.hash(key);
         return findHashed();
+    }
+
+    /** Tells if the key is known to have no version; the other accessors say nothing then. */
+    boolean isAbsent() {
+        return slots[found + MOD] == ABSENT;
     }
 
     long modRevision() {
@@ -73,6 +81,11 @@ final class LatestCache {
         slots[found + MOD] = mod;
         slots[found + CREATE] = create;
         slots[found + VERSION_AND_SUB] = version << 32 | sub;
+    }
+
+    /** Remembers that a key has no version that is committed. */
+    void putAbsent(byte[] key) {
+        put(key, 0, ABSENT, 0, 0);
     }
 
     /** Forgets a key. */

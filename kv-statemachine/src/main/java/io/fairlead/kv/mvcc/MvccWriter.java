@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
@@ -51,9 +50,6 @@ public final class MvccWriter implements KeySpace {
     private final StoredVersion found = new StoredVersion();
     private final byte[] revisionKey = new byte[Records.TOMBSTONE_KEY_BYTES];
     private final byte[] trailer = new byte[Records.TRAILER_BYTES];
-
-    /** The last key that was looked for in vain since the last write: who creates one mostly asks for it before. */
-    private byte @Nullable [] missing;
 
     private View committed;
     private long revision;
@@ -372,11 +368,11 @@ public final class MvccWriter implements KeySpace {
     }
 
     private PendingVersion committed(byte[] key) {
-        if (Arrays.equals(key, missing)) {
-            return new PendingVersion();
-        }
+
         if (cache.find(key)) {
-            return new PendingVersion(cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
+            return cache.isAbsent()
+                    ? new PendingVersion()
+                    : new PendingVersion(cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
         }
         if (buffers.hot(hot, key, Long.MAX_VALUE, found) || buffers.latest(db, null, key, false, found)) {
             return new PendingVersion(
@@ -399,7 +395,7 @@ public final class MvccWriter implements KeySpace {
 
     /** Puts everything since the last commit into the batch. */
     public void write() {
-        missing = null;
+
         List<KeyCounts.Change> counted = new ArrayList<>();
         for (var entry : pending.entrySet()) {
             PendingVersion change = entry.getValue();
@@ -445,14 +441,20 @@ public final class MvccWriter implements KeySpace {
             return past().get(key, at, withValue, target);
         }
         PendingVersion change = pending.get(key);
-        if (change == null) {
-            if (buffers.hot(hot, key, Long.MAX_VALUE, target) || buffers.latest(db, null, key, withValue, target)) {
-                return true;
-            }
-            missing = key.clone();
+        if (change != null) {
+            return change.read(target);
+        }
+        if (buffers.hot(hot, key, Long.MAX_VALUE, target)) {
+            return true;
+        }
+        if (cache.find(key) && cache.isAbsent()) {
             return false;
         }
-        return change.read(target);
+        if (buffers.latest(db, null, key, withValue, target)) {
+            return true;
+        }
+        cache.putAbsent(key); // Who creates a key mostly asks for it before, and who waits for one asks again.
+        return false;
     }
 
     @Override
