@@ -16,11 +16,13 @@ else
   . "$home/bin/java.sh"
   shared=-Xshare:auto
 fi
+# Some of picocli's classes cannot be archived, and every jar before it would be opened for them.
+CLASSPATH=$(printf '%s:' "$home"/lib/picocli-*.jar)$CLASSPATH
 log=-Dlogback.configurationFile=$home/conf/logback-tools.xml
 # One core, one connection, some seconds: no profile is worth its time, no buffer that of a pool. Netty would look for the
 # machine's network cards and load Java's flight recorder.
 options="-Xlog:cds*=off -Xshare:auto -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dio.netty.machineId=00:00:00:00:00:01"
 options="$options -Dio.netty.processId=1 -Dio.netty.allocator.type=unpooled -Dio.netty.leakDetection.level=disabled"
-options="$options -Dio.netty.jfr.enabled=false -XX:-UsePerfData"
+options="$options -Dio.netty.jfr.enabled=false -XX:-UsePerfData -XX:CompileThresholdScaling=4"
 # picocli would search all jars for Groovy, and load types that no option has.
 options="$options -Dpicocli.disable.closures=true -Dpicocli.converters.excludes=java.sql.+,java.time..+"

@@ -2,6 +2,7 @@ package io.fairlead.server.kvctl;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a member serves clients.
@@ -27,6 +28,17 @@ record Endpoint(String text, String scheme, String host, int port) {
         throw new CommandException(
                 CommandException.BAD_ARGUMENTS,
                 "'" + text + "' is no endpoint: write host:port, http://host:port or https://host:port");
+    }
+
+    // What a record has by itself is linked at its first use, which is a twentieth of a short command.
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Endpoint that && text.equals(that.text);
     }
 
     @Override
