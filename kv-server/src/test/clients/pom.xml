@@ -56,7 +56,7 @@
     <profile>
       <id>dubbo</id>
       <activation><property><name>client</name><value>dubbo</value></property></activation>
-      <properties><program>Dubbo</program></properties>
+      <properties><program>Dubbo*</program></properties>
       <dependencies>
         <dependency><groupId>org.apache.dubbo</groupId><artifactId>dubbo</artifactId><version>3.3.6</version></dependency>
         <dependency><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client</artifactId><version>2.5.1</version></dependency>

@@ -88,6 +88,17 @@ class FrameworksTest {
     }
 
     @Test
+    void dubbo_calls_an_application_that_it_finds_by_its_metadata(EmbeddedKv kv) throws Exception {
+        EmbeddedMember member = Doors.other(kv, Doors.leader(kv));
+        try (ClientProgram first = run(
+                        "dubbo", "DubboCalls", "nacos://" + member.endpoint().getAuthority(), "one");
+                ClientProgram second = run("dubbo", "DubboCalls", "zookeeper://" + member.zooKeeper(), "two")) {
+            awaitLast(first, "hello ", "caller from one");
+            awaitLast(second, "hello ", "caller from two");
+        }
+    }
+
+    @Test
     void dubbo_finds_providers_that_came_through_nacos_or_zookeeper_through_both(EmbeddedKv kv) throws Exception {
         String nacos = "nacos://" + servers(kv).replaceFirst(",", "?backup=");
         String zooKeeper = "zookeeper://"
