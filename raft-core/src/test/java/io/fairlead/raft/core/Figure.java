@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the figures that {@linkplain Scene scenes} begin with. A line is {@code ID WORDS: TERMS}; the words are {@code
  * learner}, {@code outside} (nobody knows it yet), {@code lease} (for all), {@code term=}, {@code vote=}, {@code
- * priority=}, {@code doubt} (it may have lost a vote), {@code lost} (entries) and {@code lost=TERM:INDEX} (none newer than
+ * priority=}, {@code unproven} (it began with an empty disk),
+ * {@code doubt} (it may have lost a vote), {@code lost} (entries) and {@code lost=TERM:INDEX} (none newer than
  * this); a bar stands behind the last entry that is known to be committed.
  */
 final class Figure {
@@ -76,6 +77,9 @@ final class Figure {
     }
 
     private static Standing standing(List<String> words) {
+        if (words.contains("unproven")) {
+            return Standing.UNPROVEN;
+        }
         if (words.contains("doubt")) {
             return Standing.IN_DOUBT;
         }

@@ -18,6 +18,7 @@ import io.fairlead.raft.message.RollCallReply;
 import io.fairlead.raft.message.Standing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import org.junit.jupiter.api.Test;
 
 /** Who begins with an empty disk founds the cluster, or has lost its disk: ADR 0008. */
@@ -131,6 +132,7 @@ class FoundingTest {
     private final List<RaftMessage> sent = new ArrayList<>();
     private final List<PersistBatch> written = new ArrayList<>();
     private final List<String> differences = new ArrayList<>();
+    private final List<String> awaited = new ArrayList<>();
     private final RaftServer founder = new RaftServer(
             new ServerSettings(1, CoreCluster.E, CoreCluster.E / 3, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
             new Restored(
@@ -156,6 +158,11 @@ class FoundingTest {
                 @Override
                 public void persist(PersistBatch batch) {
                     written.add(batch);
+                }
+
+                @Override
+                public void foundersAwaited(SortedSet<Long> silent) {
+                    awaited.add(silent.toString());
                 }
 
                 @Override
@@ -267,5 +274,57 @@ class FoundingTest {
         assertThat(scene.sent(RollCallReply.class))
                 .extracting(RollCallReply::from, RollCallReply::empty)
                 .containsExactly(tuple(2L, true), tuple(3L, false));
+    }
+
+    @Test
+    void who_does_not_answer_is_called_again_a_heartbeat_later() {
+        founder.flush(0);
+        assertThat(founder.nextDeadlineNanos()).isEqualTo(CoreCluster.E / 3);
+    }
+
+    @Test
+    void who_is_waited_for_is_said_after_two_election_timeouts_and_then_when_it_changes() {
+        long call = call();
+        founder.flush(CoreCluster.E);
+        assertThat(awaited).isEmpty();
+        founder.flush(2 * CoreCluster.E);
+        assertThat(awaited).containsExactly("[2, 3]");
+        founder.flush(3 * CoreCluster.E);
+        founder.onMessage(new RollCallReply(2, 1, call, 22, 0, true), 3 * CoreCluster.E);
+        founder.flush(4 * CoreCluster.E);
+        founder.onMessage(new RollCallReply(3, 1, call, 33, 0, true, Figure.members("3 4 5")), 4 * CoreCluster.E);
+        founder.flush(5 * CoreCluster.E);
+        assertThat(awaited).containsExactly("[2, 3]", "[3]");
+    }
+
+    @Test
+    void nobody_is_waited_for_when_the_cluster_is_there_already() {
+        founder.onMessage(new RollCallReply(2, 1, call(), 22, 1, false), 0);
+        founder.flush(3 * CoreCluster.E);
+        assertThat(awaited).isEmpty();
+    }
+
+    @Test
+    void a_learner_calls_no_roll() {
+        Scene scene = Scene.of("1:\n2:\n3 learner unproven:");
+        assertThat(scene.elapse(Scene.HEARTBEAT).sent(RollCall.class)).isEmpty();
+    }
+
+    @Test
+    void nor_does_a_member_that_has_entries() {
+        Scene scene = Scene.of("1:\n2:\n3 unproven: 1");
+        assertThat(scene.elapse(Scene.HEARTBEAT).sent(RollCall.class)).isEmpty();
+    }
+
+    @Test
+    void founders_with_and_without_sessions_do_not_found_a_cluster() {
+        Scene scene = Scene.of("1 unproven:\n2 unproven:");
+        scene.actor(1).base =
+                new ConfigurationAt(EntryId.ZERO, Figure.members("1 2").with(Configuration.Sessions.KEPT));
+        scene.actor(2).base =
+                new ConfigurationAt(EntryId.ZERO, Figure.members("1 2").with(Configuration.Sessions.NONE));
+        scene.restart(1).restart(2).elapse(5 * Scene.E);
+        assertThat(scene.leader()).isZero();
+        assertThat(scene.core(1).explain(scene.now())).anyMatch(line -> line.startsWith("member 2 was opened"));
     }
 }

@@ -72,4 +72,12 @@ class HandingOverTest {
         }
         assertThat(scene.leader()).isEqualTo(1);
     }
+
+    @Test
+    void a_transfer_outlasts_a_change_of_members_that_leaves_its_target_a_voter() {
+        Scene scene =
+                Scene.led(3).change(1, 1, Figure.members("1 2")).transfer(1, 2).settle();
+        assertThat(scene.actor(1).changes.get(102L)).startsWith("NONE");
+        assertThat(scene.leader()).isEqualTo(2);
+    }
 }

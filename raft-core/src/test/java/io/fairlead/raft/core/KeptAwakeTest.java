@@ -4,6 +4,7 @@ import static io.fairlead.raft.core.QuietScenariosTest.node;
 import static io.fairlead.raft.core.QuietScenariosTest.nodesKnowEachOther;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.message.TimeoutNow;
@@ -15,6 +16,9 @@ class KeptAwakeTest {
         scene.elapse(10 * Scene.E);
         assertThat(scene.leader()).isEqualTo(1);
         assertThat(scene.core(1).isQuiet()).isFalse();
+        assertThat(scene.sent(Heartbeat.class))
+                .as("nor is any follower told to stop listening")
+                .allMatch(heartbeat -> heartbeat.quietLife() == 0);
     }
 
     private static void goesQuiet(Scene scene) {

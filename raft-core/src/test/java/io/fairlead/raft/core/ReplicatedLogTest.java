@@ -103,6 +103,7 @@ class ReplicatedLogTest {
         assertThatThrownBy(() -> log.append(entry(1, 3, 0))).isInstanceOf(InvariantViolation.class);
         log.commitTo(1);
         assertThat(log.commitTo(0)).isFalse();
+        assertThat(log.commitTo(1)).as("no news").isFalse();
         assertThat(log.commitIndex()).isEqualTo(1);
         assertThatThrownBy(() -> log.truncateFrom(1)).isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> log.commitTo(3)).isInstanceOf(InvariantViolation.class);
@@ -166,6 +167,26 @@ class ReplicatedLogTest {
         log.handOut(100, outbox);
         assertThat(outbox.handed).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
         assertThatThrownBy(() -> log.applied(7)).isInstanceOf(InvariantViolation.class);
+    }
+
+    /** Entries have 49 bytes. A budget that is used up exactly leaves no room for another. */
+    @ParameterizedTest
+    @CsvSource({"3, 98, 2", "6, 98, 2", "6, 99, 3"})
+    void theBudgetEndsAtItsLastByte(long committed, long budget, int expected) {
+        ReplicatedLog log = log(1, 1, 1, 1, 1, 1);
+        CountingOutbox outbox = new CountingOutbox();
+        log.issued(1, 1);
+        log.persisted(1);
+        log.commitTo(committed);
+        log.handOut(budget, outbox);
+        assertThat(outbox.handed).hasSize(expected);
+        assertThat(outbox.portions).isOne();
+    }
+
+    /** A follower that has compacted the place cannot name its term: that is no reason to go back to the beginning. */
+    @Test
+    void aHintWithoutATermIsFollowedAsItIs() {
+        assertThat(log(1, 1, 2, 2).probeAfter(new EntryId(0, 3))).isEqualTo(3);
     }
 
     /** After a burst the memory is given back. */
@@ -237,9 +258,11 @@ class ReplicatedLogTest {
     /** Notes what is handed out. */
     private static final class CountingOutbox extends NoOutbox {
         final List<Long> handed = new ArrayList<>();
+        int portions;
 
         @Override
         public void apply(long from, long to, List<Entry> entries) {
+            portions++;
             for (long index = from; index <= to; index++) {
                 handed.add(index);
             }
