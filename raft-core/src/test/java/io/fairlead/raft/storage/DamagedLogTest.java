@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.spi.Damage;
@@ -321,5 +322,106 @@ class DamagedLogTest {
         }
         disk.put("log/damage", Arrays.copyOf(note, 20));
         assertThatIOException().isThrownBy(this::open).withMessageContaining("is damaged itself");
+    }
+
+    @Test
+    void what_only_closing_made_durable_is_missed_like_the_rest() throws IOException {
+        SegmentedLog log = open();
+        log.append(entries(entry(1, 1, 10)));
+        log.close();
+        disk.flipBit(FIRST, SegmentHeader.BYTES + Batch.HEADER_BYTES);
+        assertThat(damage().firstIndex()).isEqualTo(1);
+    }
+
+    /** All checksums are right in a file that was put back from a copy of another time. */
+    @Test
+    void a_file_that_goes_on_from_other_entries_is_damage() throws IOException {
+        SegmentedLog other = open();
+        for (int index = 1; index <= 8; index++) {
+            write(other, entries(entry(2, index, 500)));
+        }
+        byte[] foreign = disk.bytes(SECOND);
+        disk.wipe();
+        append(open(), 1, 8);
+        disk.put(SECOND, foreign);
+        assertThat(damage().firstIndex()).isEqualTo(7);
+    }
+
+    @Test
+    void so_is_a_batch_that_does_not_follow_the_one_before() throws IOException {
+        SegmentedLog other = open();
+        write(other, entries(entry(1, 1, 10)));
+        write(other, state(1, 1, 0));
+        int third = write(other, entries(entry(1, 2, 10)));
+        byte[] mixed = disk.bytes(FIRST);
+        disk.wipe();
+        write(open(), entries(entry(1, 1, 10 + Batch.encodedLength(state(1, 1, 0)))));
+        System.arraycopy(disk.bytes(FIRST), 0, mixed, 0, third);
+        disk.put(FIRST, mixed);
+        assertThat(damage().what()).contains("batch 3 behind batch 1");
+    }
+
+    @Test
+    void a_vote_that_is_lost_at_the_end_of_a_file_is_missed() throws IOException {
+        SegmentedLog log = open();
+        append(log, 1, 6);
+        int vote = write(log, state(2, 3, 0));
+        append(log, 7, 7);
+        disk.flipBit(FIRST, vote + Batch.HEADER_BYTES);
+        assertThat(damage().offset()).isEqualTo(vote);
+        assertThat(reopen().hardState()).as("the next file repeats it").isEqualTo(new HardState(2, 3, 0));
+    }
+
+    @Test
+    void a_repair_that_loses_power_as_it_begins_keeps_what_was_readable_and_knows_what_was_not() throws IOException {
+        boolean hasBegun = false;
+        for (int count = 0; !hasBegun; count++) {
+            disk.wipe();
+            SegmentedLog log = open();
+            append(log, 1, 8);
+            int lost = write(log, entries(entry(1, 9, 500)));
+            append(log, 10, 20);
+            disk.flipBit(SECOND, lost + Batch.HEADER_BYTES);
+            SegmentedLog damaged = open();
+            disk.failAfter(count);
+            hasBegun = catchIOException(damaged::beginRepair) == null;
+            disk.losePower();
+
+            assertThat(reopen().last().index()).as("after %d operations", count).isEqualTo(8);
+            assertThat(damage().lastIndex()).as("after %d operations", count).isEqualTo(20);
+        }
+    }
+
+    /** A file system may make renames durable in any order. */
+    @Test
+    void what_was_lost_is_on_disk_before_any_file_is_put_aside() throws IOException {
+        append(open(), 1, 20);
+        disk.flipBit(SECOND, 20);
+        disk.put("log/damage.new", new byte[1000]); // of an attempt before
+        SegmentedLog log = open();
+        disk.operations();
+        log.beginRepair();
+
+        assertThat(disk.operations())
+                .containsSequence("rename log/damage.new log/damage", "sync directory log")
+                .containsSequence(
+                        "rename log/0000000000000004.log log/0000000000000004.log.damaged", "sync directory log");
+        assertThat(damage().lastIndex()).isEqualTo(20);
+    }
+
+    @Test
+    void an_empty_note_of_damage_is_refused_in_words() {
+        disk.put("log/damage", new byte[0]);
+        assertThatIOException().isThrownBy(this::open).withMessageContaining("is damaged itself");
+    }
+
+    @Test
+    void a_disk_that_fails_while_the_log_is_read_is_left_with_no_file_open() throws IOException {
+        try (SegmentedLog log = open()) {
+            append(log, 1, 20);
+        }
+        disk.failOnce("read " + SECOND);
+        assertThatIOException().isThrownBy(this::open);
+        assertThat(disk.open()).isEmpty();
     }
 }

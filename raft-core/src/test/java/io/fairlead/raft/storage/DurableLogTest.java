@@ -347,4 +347,56 @@ class DurableLogTest {
         assertThat(disk.bytes("log/0000000000000003.log")).hasSize(8 << 20);
         log.close();
     }
+
+    /** Figure 8 (d): S5's entry of term 3 replaces S1's of the terms 2 and 4. */
+    @Test
+    void entries_may_be_replaced_by_those_of_an_earlier_term() throws IOException {
+        SegmentedLog log = open();
+        log.append(entries(entry(1, 1, 10), entry(2, 2, 10), entry(4, 3, 10)));
+        log.append(new Write(null, 2, List.of(entry(3, 2, 10)), null));
+        log.close();
+        assertThat(open().recovered().last()).isEqualTo(new EntryId(3, 2));
+    }
+
+    @Test
+    void the_newest_entries_are_kept_in_memory_as_far_as_they_fit() throws IOException {
+        append(open(), 1, 24);
+        LogSettings forThree = new LogSettings(4096, 3L * entry(1, 1, 500).encodedLength(), 1, 1, 2, 7);
+
+        assertThat(SegmentedLog.open(disk, "log", forThree).recovered().tail())
+                .extracting(Entry::index)
+                .containsExactly(22L, 23L, 24L);
+    }
+
+    @Test
+    void a_write_that_is_larger_than_the_spare_file_gets_one_of_its_own() throws IOException {
+        SegmentedLog log = open();
+        log.prepareNextSegment();
+        log.append(entries(entry(1, 1, 10_000)));
+        assertThat(disk.exists("log/spare")).isTrue();
+        assertThat(log.newest().header.fileBytes()).isGreaterThan(log.newest().used());
+    }
+
+    @Test
+    void a_file_that_shrinks_while_it_is_copied_is_not_replaced_by_the_copy() throws IOException {
+        append(open(), 1, 3);
+        disk.before(operation -> {
+            if (operation.startsWith("create ")) {
+                disk.put("log/0000000000000001.log", new byte[700]);
+            }
+        });
+        assertThatIOException().isThrownBy(this::open).withMessageContaining("became shorter");
+    }
+
+    @Test
+    void a_log_can_be_closed_while_its_next_file_is_made() throws IOException {
+        SegmentedLog log = open();
+        disk.before(operation -> {
+            if (operation.equals("sync log/spare")) {
+                log.close();
+            }
+        });
+        log.prepareNextSegment();
+        assertThat(new LogInspector(disk, "log").verify().closed()).isTrue();
+    }
 }

@@ -110,4 +110,12 @@ class InterruptedCompactionTest {
         assertThat(found.beforeFirst()).isEqualTo(new EntryId(3, 100));
         assertThat(found.last()).isEqualTo(new EntryId(3, 101));
     }
+
+    @Test
+    void a_later_file_does_not_take_over_if_one_is_missing_between() throws IOException {
+        withTruncation(5);
+        disk.delete("log/0000000000000001.log");
+        disk.delete("log/0000000000000004.log");
+        assertThat(requireNonNull(open().recovered().damage()).what()).contains("cannot be read from there on");
+    }
 }
