@@ -1,8 +1,11 @@
 package io.fairlead.chaos.invariant;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Standing;
 import java.util.Map;
 import java.util.SortedSet;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * campaigns, in however many lives, so that nobody is elected with its help who lacks the entry (ADR 0008). After that it
  * has the entry again.
  */
-final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps {
+final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps, Invariant.SeesMessages {
     private final ClusterLog logs;
     private final Map<Long, ? extends MemberView> members;
     private final PerMember<LastStep> lastSteps = new PerMember<>(LastStep::new);
@@ -46,6 +49,19 @@ final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps 
         if (logs.committed() > checked) {
             checked = logs.committed();
             check(logs.committedAt(checked), before == null ? after : before, after);
+        }
+    }
+
+    /** A leader may die before its step ends. A follower that it has told need not know the configuration that it counted by. */
+    @Override
+    public void onSend(MemberView from, RaftMessage message) {
+        RaftServer server = from.server();
+        if (server != null && server.leads() && server.commitIndex() > checked) {
+            checked = server.commitIndex();
+            check(
+                    server.entryId(checked),
+                    requireNonNullElse(lastSteps.of(from.id()).configuration, server.configuration()),
+                    server.configuration());
         }
     }
 

@@ -40,7 +40,7 @@ public final class Invariants {
 
     private static final int LOOKED_AT_ANYWAY = 64;
     private static final int STEP_CHECKS = 10;
-    private static final int MESSAGE_CHECKS = 3;
+    private static final int MESSAGE_CHECKS = 4;
 
     /** Those of a cluster whose members are, at any time, the values of {@code members}. */
     public Invariants(Map<Long, ? extends MemberView> members) {
@@ -145,6 +145,7 @@ public final class Invariants {
         entriesAreUnique.onSend(from, message);
         noUnpersistedPromise.onSend(from, message);
         abstractRaft.onSend(from, message);
+        committedIsDurable.onSend(from, message);
         for (int i = 0; i < messages.size(); i++) {
             messages.get(i).onSend(from, message);
         }
