@@ -38,6 +38,9 @@ public final class SimCluster<R> {
     /** The number of the cluster that the members found. */
     public static final long CLUSTER = 1;
 
+    /** The slowest clock then runs at 85 % of the fastest, which is all that a leader lease allows for (ADR 0009). */
+    private static final double MAX_DRIFT_WITH_LEASES = 0.08;
+
     private static final int TRACED_EVENTS = 4096;
 
     private final boolean prefersLeaders;
@@ -90,8 +93,9 @@ public final class SimCluster<R> {
         Membership founding = new Membership(first, List.of())
                 .withLeaderLease(Randomness.of(seed, "leases").chance(0.4));
         Membership joining = new Membership(List.of(), List.of());
+        double spread = founding.leaderLease() ? Math.min(maxDrift, MAX_DRIFT_WITH_LEASES) : maxDrift;
         for (long id = 1; id <= voters + spares; id++) {
-            double rate = 1 + (2 * drift.unit() - 1) * maxDrift;
+            double rate = 1 + (2 * drift.unit() - 1) * spread;
             members.put(id, new SimMember<>(this, id, id <= voters ? founding : joining, rate));
         }
         byId = List.copyOf(members.values());
