@@ -75,9 +75,8 @@ class HandingOverTest {
 
     @Test
     void a_transfer_outlasts_a_change_of_members_that_leaves_its_target_a_voter() {
-        Scene scene =
-                Scene.led(3).change(1, 1, Figure.members("1 2")).transfer(1, 2).settle();
-        assertThat(scene.actor(1).changes.get(102L)).startsWith("NONE");
-        assertThat(scene.leader()).isEqualTo(2);
+        Scene scene = Scene.led(4).drop(TimeoutNow.class::isInstance);
+        scene.change(1, 1, Figure.members("1 2")).transfer(1, 2).settle();
+        assertThat(scene.actor(1).changes).containsEntry(1L, "NONE: done").doesNotContainKey(102L);
     }
 }
