@@ -148,7 +148,7 @@ public final class Simulation<R> {
             stuck("L1 a leader is elected");
             return;
         }
-        if (!await(patience, () -> workload.pending() == 0)) {
+        if (!await(patience + workload.ownPatience(), () -> workload.pending() == 0)) {
             stuck("L2 every call is answered; " + workload.pending() + " are not");
             return;
         }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> one.
  */
 final class SessionClient {
+    static final int LONGEST_SLEEP_TIMEOUTS = 2;
+
     private static final long LABEL = 11;
     private static final String FORGOTTEN = "was answered, or given up, before";
     private static final long LAST_THOUGHT = 500_000_000;
@@ -48,8 +50,12 @@ final class SessionClient {
         private boolean isOver;
         private boolean isRefused;
 
-        Command(long serial) {
+        /** The member that refused the command before it with this number may have told the group that the number is done. */
+        private final boolean isSubstitute;
+
+        Command(long serial, boolean isSubstitute) {
             this.serial = serial;
+            this.isSubstitute = isSubstitute;
         }
     }
 
@@ -128,7 +134,7 @@ final class SessionClient {
             forget();
         } else if ((choice -= SLEEPS) < 0) {
             detach(current);
-            later((long) (clients.config().timeout().toNanos() * 2 * random.unit()));
+            later((long) (clients.config().timeout().toNanos() * LONGEST_SLEEP_TIMEOUTS * random.unit()));
             return;
         } else if ((choice -= MOVES) < 0) {
             detach(current);
@@ -179,7 +185,7 @@ final class SessionClient {
 
     /** A command without effect leaves its number to another one; whatever may have one is proposed again as it is. */
     private Command nextAttempt(Command command) {
-        return command.isRefused ? new Command(clients.newSerial()) : command;
+        return command.isRefused ? new Command(clients.newSerial(), true) : command;
     }
 
     private void close(Connection current) {
@@ -202,7 +208,7 @@ final class SessionClient {
 
     private void proposeNew(Connection current) {
         long next = commands.isEmpty() ? firstUnanswered : commands.lastKey() + 1;
-        Command command = new Command(clients.newSerial());
+        Command command = new Command(clients.newSerial(), false);
         commands.put(next, command);
         propose(current, command);
     }
@@ -234,6 +240,7 @@ final class SessionClient {
             return; // It goes on elsewhere.
         }
         if (!command.isOver
+                && !command.isSubstitute
                 && why instanceof OutcomeUnknownException
                 && why.toString().contains(FORGOTTEN)) {
             clients.judge()

@@ -187,6 +187,13 @@ public final class SessionClients implements Workload<Answer<Long>> {
         return otherCalls + clients.stream().mapToInt(SessionClient::unanswered).sum();
     }
 
+    /** A client may sleep, and then try for all its patience through a member that has never joined. */
+    @Override
+    public long ownPatience() {
+        return SessionClient.LONGEST_SLEEP_TIMEOUTS * config.timeout().toNanos()
+                + config.patience().toNanos();
+    }
+
     @Override
     public void writeOnce(SimMember<Answer<Long>> member) {
         if (member.group() != null) {

@@ -21,6 +21,11 @@ public interface Workload<R> {
     /** Calls that wait for their answer. */
     int pending();
 
+    /** For how many nanoseconds behind {@link #stop} a call may wait by its client's own choice, whatever the cluster does. */
+    default long ownPatience() {
+        return 0;
+    }
+
     /** One write, through this member. */
     void writeOnce(SimMember<R> member);
 
