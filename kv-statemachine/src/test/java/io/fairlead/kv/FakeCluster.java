@@ -102,6 +102,10 @@ final class FakeCluster implements AutoCloseable {
         KvStateMachine machine;
         LeaseKeeper keeper;
         int questions;
+        int barriers;
+        /** It applies nothing until somebody waits for a barrier. */
+        boolean appliesLate;
+
         private final List<RaftListener> listeners = new ArrayList<>();
         private final List<CompletableFuture<ByteBuffer>> asked = new ArrayList<>();
         private @Nullable Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer;
@@ -175,7 +179,7 @@ final class FakeCluster implements AutoCloseable {
                 lost.forEach(question ->
                         question.completeExceptionally(new OutcomeUnknownException("the leader has changed")));
             }
-            long applied = machine.store().appliedIndex();
+            long applied = appliesLate ? log.size() : machine.store().appliedIndex();
             for (Command command : log.subList((int) applied, log.size())) {
                 machine.apply(command);
             }
@@ -214,8 +218,10 @@ final class FakeCluster implements AutoCloseable {
 
         @Override
         public CompletionStage<Long> readBarrier(Consistency consistency) {
+            barriers++;
             CompletableFuture<Long> result = new CompletableFuture<>();
             time.after(HOP_NANOS, process, () -> {
+                appliesLate = false;
                 catchUp(); // whoever asks the others hears of their term
                 if (reachesLeader()) {
                     result.complete((long) log.size());
@@ -279,7 +285,8 @@ final class FakeCluster implements AutoCloseable {
         @Override
         public RaftStatus status() {
             long end = log.size();
-            return new RaftStatus(role, knownTerm, leaderId(), 1, end, end, end, end, 0, Standing.WHOLE);
+            long applied = appliesLate ? machine.store().appliedIndex() : end;
+            return new RaftStatus(role, knownTerm, leaderId(), 1, end, end, end, applied, 0, Standing.WHOLE);
         }
 
         @Override

@@ -202,6 +202,78 @@ class LeaseKeeperTest {
     }
 
     @Test
+    void renewals_that_follow_each_other_share_one_confirmation_of_the_leader() {
+        grant(7, 30);
+        Member leader = cluster.member(1);
+        int before = leader.barriers;
+
+        for (int i = 0; i < 9; i++) {
+            assertThat(renew(1 + i % 3, 7)).isEqualTo(30);
+        }
+        assertThat(leader.barriers - before).isEqualTo(1);
+
+        cluster.pass(FakeCluster.ELECTION_TIMEOUT.dividedBy(8));
+        assertThat(renew(1, 7)).isEqualTo(30);
+        assertThat(leader.barriers - before).isEqualTo(2);
+    }
+
+    @Test
+    void what_a_leader_promises_just_behind_its_replacement_is_kept_by_the_next() {
+        grant(7, 10);
+        renew(1, 7);
+        cluster.member(1).cutOff();
+        cluster.elect(2);
+        cluster.pass(Duration.ofMillis(100));
+
+        assertThat(renew(1, 7)).isEqualTo(10);
+
+        cluster.pass(Duration.ofSeconds(10).plus(FakeCluster.ELECTION_TIMEOUT)); // what clocks may differ by
+        assertThat(isThere(7)).isTrue();
+    }
+
+    @Test
+    void a_leader_that_was_just_replaced_denies_no_lease_of_the_next() {
+        grant(7, 10);
+        renew(1, 7);
+        cluster.member(1).cutOff();
+        cluster.elect(2);
+        grant(8, 10);
+
+        CompletableFuture<Long> renewal = cluster.member(1).keeper.renew(8).toCompletableFuture();
+        cluster.pass(SECOND);
+
+        assertThat(renewal).isNotDone();
+    }
+
+    @Test
+    void a_leader_that_stood_still_does_not_rest_on_a_confirmation_from_before() {
+        grant(7, 3);
+        renew(1, 7);
+        cluster.member(1).process.pause();
+        cluster.member(1).cutOff();
+        cluster.elect(2);
+        cluster.pass(Duration.ofSeconds(10));
+        cluster.member(1).process.resume();
+
+        CompletableFuture<Long> renewal = cluster.member(1).keeper.renew(7).toCompletableFuture();
+        cluster.pass(SECOND);
+
+        assertThat(renewal).isNotDone();
+    }
+
+    @Test
+    void a_lease_is_not_renewed_by_a_leader_that_has_yet_to_apply_its_revocation() {
+        grant(7, 30);
+        renew(1, 7);
+        cluster.member(1).appliesLate = true;
+        cluster.get(propose(
+                KvCommand.Kind.LEASE_REVOKE,
+                LeaseRevokeRequest.newBuilder().setID(7).build()));
+
+        assertThat(renew(1, 7)).isZero();
+    }
+
+    @Test
     void what_a_replaced_leader_decided_expires_nothing() {
         grant(7, 10);
         cluster.pass(Duration.ofSeconds(8));

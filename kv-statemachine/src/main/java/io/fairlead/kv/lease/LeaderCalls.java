@@ -1,12 +1,10 @@
 package io.fairlead.kv.lease;
 
-import io.fairlead.kv.KvResult;
 import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.OutcomeUnknownException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftException.Effect;
-import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Worker;
@@ -35,8 +33,8 @@ final class LeaderCalls {
     static final int MAX_CALLS = 200_000;
 
     /**
-     * The shortest time from one question to the next. Each costs every member some wake-ups, which are most of what a
-     * renewal costs; and nobody renews a lease of seconds for milliseconds.
+     * The shortest time from one question to the next, unless this member answers alone. Each costs members some wake-ups,
+     * which are most of what a renewal costs; and nobody renews a lease of seconds for milliseconds.
      */
     private static final long GATHER_NANOS = 2_000_000;
 
@@ -46,7 +44,7 @@ final class LeaderCalls {
     /** Calls end at most this part of their time late. */
     private static final int LATENESS = 16;
 
-    private final RaftGroup<KvResult> group;
+    private final Way way;
     private final Worker worker;
     private final Clock clock;
     private final long timeoutNanos;
@@ -65,12 +63,20 @@ final class LeaderCalls {
     private @Nullable RaftException lastFailure;
 
     /** Calls last {@code timeoutNanos} at most. */
-    LeaderCalls(RaftGroup<KvResult> group, Worker worker, Clock clock, long timeoutNanos) {
-        this.group = group;
+    LeaderCalls(Way way, Worker worker, Clock clock, long timeoutNanos) {
+        this.way = way;
         this.worker = worker;
         this.clock = clock;
         this.timeoutNanos = timeoutNanos - timeoutNanos / LATENESS;
         this.lastAskedNanos = clock.nanoTime() - GATHER_NANOS;
+    }
+
+    /** How questions get to the leader. */
+    interface Way {
+        CompletionStage<ByteBuffer> ask(ByteBuffer question);
+
+        /** Tells if a renewal would be answered just now without any other member. */
+        boolean isLocal();
     }
 
     /** Somebody waits for the time that a lease has. */
@@ -138,7 +144,7 @@ final class LeaderCalls {
         watchTime();
         long now = clock.nanoTime();
         long early = GATHER_NANOS - (now - lastAskedNanos);
-        if (early > 0) {
+        if (early > 0 && !way.isLocal()) {
             gathers = true;
             worker.schedule(early, () -> {
                 gathers = false;
@@ -152,7 +158,7 @@ final class LeaderCalls {
         take(arrived, calls);
         if (!calls.isEmpty()) {
             asked = calls;
-            var unused = group.askLeader(Question.encode(calls)).handle((answer, failure) -> {
+            var unused = way.ask(Question.encode(calls)).handle((answer, failure) -> {
                 worker.execute(() -> onAnswer(calls, answer, failure));
                 return true;
             });

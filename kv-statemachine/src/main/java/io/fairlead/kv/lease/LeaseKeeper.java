@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>While that leader leads, the lease expires at <i>t + T</i> or later.
- *   <li>A later leader knows nothing of the renewal. It gives each lease <i>T</i> and an election timeout more, from when
- *       it has applied everything of earlier terms. That is enough if it was elected behind <i>t</i>. So the answer waits
- *       for a barrier that began behind <i>t</i>, one for all leases of a question: a quorum confirms that nobody was
- *       elected before, or the question fails and goes to the new leader. That holds whatever a leader believes that was
- *       paused, cut off, or has handed over; and since a member that no longer leads may have its barrier from the new
- *       leader, it looks at its own term behind it once more.
+ *   <li>A later leader knows nothing of the renewal. It gives each lease <i>T</i>, an election timeout and an eighth
+ *       <i>e</i> of one more, from when it has applied everything of earlier terms. That is enough if it was elected behind
+ *       <i>t - e</i>. So the answer rests on a barrier that began behind <i>t - e</i>, and waits for one if there was none:
+ *       a quorum confirms that nobody was elected before, or the question fails and goes to the new leader. That holds
+ *       whatever a leader believes that was paused, cut off, or has handed over. It is no leader lease: nothing depends on
+ *       there being no other leader at <i>t</i>. Every other answer, that there is no such lease above all, waits for a
+ *       barrier that began behind <i>t</i>.
  *   <li>If the log says that less than <i>T</i> is left, the next leader would go by that. So the note is taken back
  *       through the log before the answer.
  *   <li>An expiry that a leader has decided names its term, and has no effect in another's.
@@ -54,7 +55,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final Clock clock;
     private final Worker worker;
     private final LeaderCalls calls;
-    private final long graceMillis;
+    private final long electionMillis;
     private final LeaseBrake brake;
     private @Nullable LeaseLeader leader;
 
@@ -83,8 +84,9 @@ public final class LeaseKeeper implements AutoCloseable {
         this.store = store;
         this.clock = clock;
         worker = workers.start("lease-keeper");
-        calls = new LeaderCalls(group, worker, clock, config.requestTimeout().toNanos());
-        graceMillis = config.electionTimeout().toMillis();
+        calls = new LeaderCalls(
+                new WayToLeader(), worker, clock, config.requestTimeout().toNanos());
+        electionMillis = config.electionTimeout().toMillis();
         store.onLeaseChanges(changes -> worker.execute(() -> {
             if (leader != null) {
                 leader.onChanges(changes);
@@ -153,13 +155,26 @@ public final class LeaseKeeper implements AutoCloseable {
 
     private void lead(long term) {
         rest();
-        leader = new LeaseLeader(group, store, worker, clock, term, graceMillis, brake);
+        leader = new LeaseLeader(group, store, worker, clock, term, electionMillis, brake);
     }
 
     private void rest() {
         if (leader != null) {
             leader.end();
             leader = null;
+        }
+    }
+
+    /** Through the group, unless this member leads. */
+    private final class WayToLeader implements LeaderCalls.Way {
+        @Override
+        public CompletionStage<ByteBuffer> ask(ByteBuffer question) {
+            return leader == null ? group.askLeader(question) : answer(question);
+        }
+
+        @Override
+        public boolean isLocal() {
+            return leader != null && leader.isConfirmed();
         }
     }
 

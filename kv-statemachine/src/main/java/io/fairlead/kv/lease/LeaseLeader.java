@@ -5,11 +5,7 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.LeaseChange;
 import io.fairlead.kv.proto.LeaseCheckpoint;
-import io.fairlead.raft.Consistency;
-import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftGroup;
-import io.fairlead.raft.RaftStatus;
-import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Worker;
 import java.nio.ByteBuffer;
@@ -17,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the clocks of all leases while this member leads, in one term, and answers what members ask about them. Leases
@@ -29,33 +24,35 @@ final class LeaseLeader {
     /** Reading so many leases holds up renewals by about a millisecond. */
     private static final int LOADED_AT_ONCE = 1_000;
 
-    private final RaftGroup<KvResult> group;
+    /** A confirmation is recent for this part of an election timeout. */
+    private static final int RECENT_PARTS = 8;
+
     private final KvStore store;
     private final Worker worker;
     private final LeaseClock clock;
     private final LeaseTimes times;
     private final LeaseEnds ends;
-    private final long term;
+    private final Confirmation confirmation;
     private final long graceMillis;
     private final LeaseBrake brake;
     private boolean over;
 
-    /** Leads from now on; every lease gets {@code graceMillis} on top of what it has left. */
+    /** Leads from now on; every lease gets an election timeout and a little more on top of what it has left. */
     LeaseLeader(
             RaftGroup<KvResult> group,
             KvStore store,
             Worker worker,
             Clock clock,
             long term,
-            long graceMillis,
+            long electionMillis,
             LeaseBrake brake) {
-        this.group = group;
         this.store = store;
         this.worker = worker;
-        this.clock = new LeaseClock(clock, LeaseEnds.TICK_NANOS, graceMillis * 1_000_000);
+        this.clock = new LeaseClock(clock, LeaseEnds.TICK_NANOS, electionMillis * 1_000_000);
         times = new LeaseTimes(clock.nanoTime());
-        this.term = term;
-        this.graceMillis = graceMillis;
+        long recentMillis = electionMillis / RECENT_PARTS;
+        confirmation = new Confirmation(group, worker, clock, term, recentMillis * 1_000_000);
+        graceMillis = electionMillis + recentMillis;
         this.brake = brake;
         ends = new LeaseEnds(group, worker, clock, this.clock, times, term, brake);
         load(Long.MIN_VALUE);
@@ -65,6 +62,7 @@ final class LeaseLeader {
     /** Leads no longer. */
     void end() {
         over = true;
+        confirmation.end();
         ends.stop();
     }
 
@@ -111,18 +109,36 @@ final class LeaseLeader {
         }
     }
 
-    /** Answers a question, once it is certain that nobody else led when it came. */
+    /** Tells if renewals are answered without a word to other members just now. */
+    boolean isConfirmed() {
+        return confirmation.isRecent();
+    }
+
+    /**
+     * Answers a question, once it is certain that nobody else led when it came; or only just before, if all that it asks for
+     * is more time for leases that are known here.
+     */
     void answer(Question question, CompletableFuture<ByteBuffer> answer) {
         long now = clock.millis();
+        boolean onlyRenews = true;
         for (int i = 0; i < question.size(); i++) {
             int slot = question.isRenewal(i) ? times.find(question.lease(i)) : -1;
             if (slot >= 0) {
                 renew(slot, now);
+            } else {
+                onlyRenews = false;
             }
         }
-        var unused = group.readBarrier(Consistency.LINEARIZABLE).handle((index, failure) -> {
-            worker.execute(() -> answerNow(question, now, failure, answer));
-            return true;
+        if (onlyRenews && confirmation.isRecent()) {
+            worker.execute(() -> answerNow(question, now, answer)); // behind the news of leases that were revoked
+            return;
+        }
+        confirmation.renew(failure -> {
+            if (failure == null) {
+                answerNow(question, now, answer);
+            } else {
+                answer.completeExceptionally(failure);
+            }
         });
     }
 
@@ -136,18 +152,7 @@ final class LeaseLeader {
         return times.isEnding(slot) || times.expiryMillis(slot) <= now;
     }
 
-    private void answerNow(
-            Question question, long asked, @Nullable Throwable failure, CompletableFuture<ByteBuffer> answer) {
-        RaftStatus status = group.status();
-        if (failure != null) {
-            answer.completeExceptionally(failure);
-            return;
-        }
-        if (over || status.role() != RaftStatus.Role.LEADER || status.term() != term) {
-            answer.completeExceptionally(new NotAcceptedException(
-                    Refusal.NOT_LEADER, status.leader(), "this member led in term " + term + ", and no longer does"));
-            return;
-        }
+    private void answerNow(Question question, long asked, CompletableFuture<ByteBuffer> answer) {
         List<LeaseCheckpoint> obsolete = new ArrayList<>();
         ByteBuffer bytes = question.newAnswer();
         for (int i = 0; i < question.size(); i++) {
