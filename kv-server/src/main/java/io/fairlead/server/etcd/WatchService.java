@@ -2,6 +2,7 @@ package io.fairlead.server.etcd;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.WatchCreateRequest;
 import io.fairlead.kv.proto.WatchRequest;
@@ -89,7 +90,7 @@ final class WatchService {
         byte[] of(long revision) {
             if (header.getRevision() != revision || header.getRaftTerm() != replica.term()) {
                 header = identity.header(revision);
-                bytes = WatchResponse.newBuilder().setHeader(header).build().toByteArray();
+                bytes = KvResult.of(revision).toBytes(header);
             }
             return bytes;
         }

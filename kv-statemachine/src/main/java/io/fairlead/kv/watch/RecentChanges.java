@@ -1,10 +1,10 @@
 package io.fairlead.kv.watch;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
  * The latest changes that somebody watches, for those who lag behind a little: some megabytes.
@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * <p><b>Threads:</b> the worker of the watches.
  */
 final class RecentChanges {
-    private final NavigableMap<Long, Batch> batches = new TreeMap<>();
+    private final Deque<Batch> batches = new ArrayDeque<>();
     private final long maxBytes;
     private long bytes;
     private long floor;
@@ -24,19 +24,19 @@ final class RecentChanges {
     /** Keeps changes that go up to a revision, with all previous versions that anybody needs. */
     void add(long last, List<WatchedChange> changes) {
         Batch batch = Batch.of(last, last, changes, null);
-        batches.put(last, batch);
+        batches.add(batch);
         bytes += batch.bytes();
         while (bytes > maxBytes) {
-            Map.Entry<Long, Batch> oldest = batches.pollFirstEntry();
-            bytes -= oldest.getValue().bytes();
-            floor = oldest.getKey() + 1;
+            Batch oldest = batches.remove();
+            bytes -= oldest.bytes();
+            floor = oldest.last() + 1;
         }
     }
 
     /** Nobody needs what is here. */
     void clear() {
         if (!batches.isEmpty()) {
-            forget(batches.lastKey());
+            forget(batches.getLast().last());
         }
     }
 
@@ -53,8 +53,16 @@ final class RecentChanges {
     }
 
     List<WatchedChange> from(long revision) {
+        Deque<Batch> since = new ArrayDeque<>();
+        for (Iterator<Batch> back = batches.descendingIterator(); back.hasNext(); ) {
+            Batch batch = back.next();
+            if (batch.last() < revision) {
+                break;
+            }
+            since.addFirst(batch);
+        }
         List<WatchedChange> found = new ArrayList<>();
-        for (Batch batch : batches.tailMap(revision, true).values()) {
+        for (Batch batch : since) {
             if (batch.changes() != null) {
                 found.addAll(batch.changes());
             }
