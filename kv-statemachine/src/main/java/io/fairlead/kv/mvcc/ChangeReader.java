@@ -70,8 +70,8 @@ public final class ChangeReader {
                 byte[] key = change.key();
                 if (visitor.wants(key)) {
                     boolean isDeletion = revision.length == Records.TOMBSTONE_KEY_BYTES;
-                    long endedMain = Records.getLong(record, length);
-                    int endedSub = Records.getInt(record, length + 8);
+                    long endedMain = Records.endedMain(record, record.length);
+                    int endedSub = Records.endedSub(record, record.length);
                     byte[] keyValue = Arrays.copyOf(record, length);
                     visitor.visit(new Change(key, keyValue, changeMain, isDeletion, endedMain, endedSub), changeSub);
                 }
@@ -108,9 +108,9 @@ public final class ChangeReader {
         } else {
             event.setKv(keyValue(change));
         }
-        long endedMain = Records.getLong(record, record.length - Records.TRAILER_BYTES);
+        long endedMain = Records.endedMain(record, record.length);
         if (withPrevious && endedMain != 0 && main - 1 >= compacted) {
-            buffers.change(db, at, endedMain, Records.getInt(record, record.length - 4), change);
+            buffers.change(db, at, endedMain, Records.endedSub(record, record.length), change);
             event.setPrevKv(keyValue(change));
         }
         return event.build();

@@ -187,13 +187,15 @@ public final class Compactor {
 
     /** Deletes the version that a change ended. */
     private void deleteEnded(byte[] record, byte[] key) {
-        long main = Records.getLong(record, record.length - Records.TRAILER_BYTES);
+        long main = Records.endedMain(record, record.length);
         if (main == 0) {
             return;
         }
-        int sub = Records.getInt(record, record.length - 4);
-        byte[] historyKey = Records.historyKey(key, main, sub);
-        batch.delete(Family.HISTORY, historyKey, historyKey.length);
+        int sub = Records.endedSub(record, record.length);
+        if (Records.isEndedEntered(record, record.length)) {
+            byte[] historyKey = Records.historyKey(key, main, sub);
+            batch.delete(Family.HISTORY, historyKey, historyKey.length);
+        }
         batch.delete(Family.REV, Records.revisionKey(main, sub), Records.REVISION_KEY_BYTES);
     }
 

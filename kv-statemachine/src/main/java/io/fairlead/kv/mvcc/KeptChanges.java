@@ -14,24 +14,24 @@ import org.rocksdb.RocksIterator;
  * <p><b>Threads:</b> one at a time. <b>Memory:</b> the longest change.
  */
 public final class KeptChanges {
+    private final View view;
     private final KvDatabase db;
     private final ReadOptions at;
     private final long compacted;
     /** Nothing has to be sorted out if the compaction is done. */
     private final boolean isCompactionDone;
 
-    private final Lifetimes lifetimes;
     private final StoredVersion version = new StoredVersion();
     private byte[] next = Records.revisionKey(0, 0);
     private byte[] record = new byte[4 << 10];
 
     /** Reads {@code view} from its first change on; the caller holds a reference to it when it reads. */
     public KeptChanges(View view) {
+        this.view = view;
         db = view.database();
         at = view.readOptions();
         compacted = view.state().compactedRevision();
         isCompactionDone = Compactor.progress(db, at) >= compacted;
-        lifetimes = new Lifetimes(view);
     }
 
     /** Sees one change after the other. */
@@ -85,6 +85,6 @@ public final class KeptChanges {
             return main == compacted;
         }
         version.read(record, 0, keyValueLength, 0, false);
-        return lifetimes.end(version.key(), main, (int) Records.getLong(revision, 9)) > compacted;
+        return new ViewReader(view).wasLive(version.key(), main, (int) Records.getLong(revision, 9), compacted);
     }
 }

@@ -144,22 +144,18 @@ public final class MvccWriter implements KeySpace {
         long main = revision + 1;
         int sub = changes++;
         PendingVersion change = change(key);
-        long prevMain = 0;
-        int prevSub = 0;
-        if (change.isLive()) {
-            prevMain = change.mod;
-            prevSub = change.sub;
-            putHistory(key, prevMain, prevSub, main);
-        }
+        long prevMain = change.isLive() ? change.mod : 0;
+        int prevSub = change.isLive() ? change.sub : 0;
         if (change.lease != lease) {
             attachments.moved(key, change.lease, lease);
         }
         long create = change.isLive() ? change.create : main;
         long version = change.isLive() ? change.version + 1 : 1;
         byte[] keyValue = Records.keyValue(key, create, main, version, value, valueOffset, valueLength, lease);
+        end(key, change, main, PastVersions.isEntered(version, valueLength));
         change.set(keyValue, create, main, sub, version, valueLength, lease);
         Records.revisionKey(revisionKey, main, sub);
-        putChange(Records.REVISION_KEY_BYTES, keyValue, prevMain, prevSub);
+        putChange(Records.REVISION_KEY_BYTES, keyValue);
         made.add(new Change(key, keyValue, main, false, prevMain, prevSub));
         writeIfMuch();
     }
@@ -208,14 +204,14 @@ public final class MvccWriter implements KeySpace {
         long main = revision + 1;
         int sub = changes++;
         PendingVersion change = change(key);
-        putHistory(key, change.mod, change.sub, main);
+        end(key, change, main, true);
         if (change.lease != 0) {
             attachments.moved(key, change.lease, 0);
         }
         Records.revisionKey(revisionKey, main, sub);
         revisionKey[Records.REVISION_KEY_BYTES] = 't';
         byte[] tombstone = Records.keyValue(key, 0, 0, 0, NOTHING, 0, 0, 0);
-        putChange(Records.TOMBSTONE_KEY_BYTES, tombstone, change.mod, change.sub);
+        putChange(Records.TOMBSTONE_KEY_BYTES, tombstone);
         made.add(new Change(key, tombstone, main, true, change.mod, change.sub));
         change.delete();
         writeIfMuch();
@@ -233,12 +229,7 @@ public final class MvccWriter implements KeySpace {
         adopted.read(keyValue, 0, keyValue.length, made.sub(), false);
         byte[] key = adopted.key();
         PendingVersion change = change(key);
-        boolean hasEnded = change.isLive();
-        long prevMain = hasEnded ? change.mod : 0;
-        int prevSub = hasEnded ? change.sub : 0;
-        if (hasEnded) {
-            putHistory(key, prevMain, prevSub, made.main());
-        }
+        end(key, change, made.main(), isDeletion || PastVersions.isEntered(adopted.version(), adopted.valueLength()));
         if (change.lease != adopted.lease()) {
             attachments.moved(key, change.lease, adopted.lease());
         }
@@ -256,7 +247,7 @@ public final class MvccWriter implements KeySpace {
                     adopted.valueLength(),
                     adopted.lease());
         }
-        putChange(isDeletion ? Records.TOMBSTONE_KEY_BYTES : Records.REVISION_KEY_BYTES, keyValue, prevMain, prevSub);
+        putChange(isDeletion ? Records.TOMBSTONE_KEY_BYTES : Records.REVISION_KEY_BYTES, keyValue);
         revision = made.main();
         return adopted.lease();
     }
@@ -305,9 +296,8 @@ public final class MvccWriter implements KeySpace {
                 }
                 any = true;
                 byte[] value = changed.value();
-                int length = value.length - Records.TRAILER_BYTES;
-                change.read(value, 0, length, 0, false);
-                takeBack(change.key(), Records.getLong(value, length), Records.getInt(value, length + 8));
+                change.read(value, 0, value.length - Records.TRAILER_BYTES, 0, false);
+                takeBack(change.key(), Records.endedMain(value, value.length), Records.endedSub(value, value.length));
                 batch.delete(Family.REV, record, record.length);
                 if (batch.sizeBytes() > MAX_BATCH_BYTES || pending.size() > MAX_PENDING) {
                     writeNow();
@@ -345,13 +335,15 @@ public final class MvccWriter implements KeySpace {
         }
     }
 
-    private void putHistory(byte[] key, long main, int sub, long endMain) {
-        batch.put(Family.HISTORY, Records.historyKey(key, main, sub), Records.longValue(endMain));
+    /** Ends a key's version, if it has one: the change that is put next names it, and the history has it if it is entered. */
+    private void end(byte[] key, PendingVersion ended, long endMain, boolean isEntered) {
+        Records.trailer(trailer, ended.isLive() ? ended.mod : 0, ended.isLive() ? ended.sub : 0, isEntered);
+        if (ended.isLive() && isEntered) {
+            batch.put(Family.HISTORY, Records.historyKey(key, ended.mod, ended.sub), Records.longValue(endMain));
+        }
     }
 
-    private void putChange(int keyLength, byte[] keyValue, long prevMain, int prevSub) {
-        Records.putLong(trailer, 0, prevMain);
-        Records.putInt(trailer, 8, prevSub);
+    private void putChange(int keyLength, byte[] keyValue) {
         batch.putHeader(Family.REV, revisionKey, keyLength, keyValue.length + trailer.length);
         batch.append(keyValue, 0, keyValue.length);
         batch.append(trailer, 0, trailer.length);
@@ -368,7 +360,6 @@ public final class MvccWriter implements KeySpace {
     }
 
     private PendingVersion committed(byte[] key) {
-
         if (cache.find(key)) {
             return cache.isAbsent()
                     ? new PendingVersion()
@@ -395,7 +386,6 @@ public final class MvccWriter implements KeySpace {
 
     /** Puts everything since the last commit into the batch. */
     public void write() {
-
         List<KeyCounts.Change> counted = new ArrayList<>();
         for (var entry : pending.entrySet()) {
             PendingVersion change = entry.getValue();

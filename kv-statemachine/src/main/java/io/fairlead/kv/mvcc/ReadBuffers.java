@@ -19,6 +19,8 @@ final class ReadBuffers {
     private final byte[] revisionKey = new byte[Records.REVISION_KEY_BYTES];
     private byte[] latest = new byte[USUAL_BYTES];
     private byte[] change = new byte[USUAL_BYTES];
+    private long endedMain;
+    private int endedSub;
 
     /** Reads the newest version of a key as of a revision, if it is among the hot ones. */
     boolean hot(HotVersions hot, byte[] key, long revision, StoredVersion found) {
@@ -72,6 +74,17 @@ final class ReadBuffers {
             throw new IllegalStateException("revision " + main + "." + sub + " is indexed but not there");
         }
         found.read(change, 0, length - Records.TRAILER_BYTES, sub, false);
+        endedMain = Records.endedMain(change, length);
+        endedSub = Records.endedSub(change, length);
+    }
+
+    /** Reads the version that was ended by the change that was read last, if there was one. */
+    boolean ended(KvDatabase db, @Nullable ReadOptions at, StoredVersion found) {
+        if (endedMain == 0) {
+            return false;
+        }
+        change(db, at, endedMain, endedSub, found);
+        return true;
     }
 
     /** How long the serialized version is that a change made, without reading all of it. */

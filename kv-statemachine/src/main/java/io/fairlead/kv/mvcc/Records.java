@@ -27,6 +27,9 @@ final class Records {
     /** Behind the escaped key of a version that is not the newest: terminator (2), inverted main (8) and sub (4). */
     static final int HISTORY_SUFFIX_BYTES = 14;
 
+    /** In the sub of a trailer: the history does not have the version that it names. */
+    private static final int NOT_ENTERED = Integer.MIN_VALUE;
+
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final byte ESCAPE = 0;
@@ -46,6 +49,25 @@ final class Records {
         byte[] key = new byte[REVISION_KEY_BYTES];
         revisionKey(key, main, sub);
         return key;
+    }
+
+    static void trailer(byte[] target, long endedMain, int endedSub, boolean isEntered) {
+        putLong(target, 0, endedMain);
+        putInt(target, 8, isEntered || endedMain == 0 ? endedSub : endedSub | NOT_ENTERED);
+    }
+
+    /** The revision of the version that a change ended; 0 if the key did not exist. */
+    static long endedMain(byte[] change, int length) {
+        return getLong(change, length - TRAILER_BYTES);
+    }
+
+    static int endedSub(byte[] change, int length) {
+        return getInt(change, length - Integer.BYTES) & ~NOT_ENTERED;
+    }
+
+    /** Tells if the history has the version that a change ended. */
+    static boolean isEndedEntered(byte[] change, int length) {
+        return (getInt(change, length - Integer.BYTES) & NOT_ENTERED) == 0;
     }
 
     /** The place of a version in the history of its key. */

@@ -27,7 +27,7 @@ public final class StoreHash {
     private final long revision;
     private final long compacted;
     private final boolean anythingLive;
-    private final Lifetimes lifetimes;
+    private final ViewReader keys;
     private final BooleanSupplier hasGivenUp;
 
     private StoreHash(View view, long revision, BooleanSupplier hasGivenUp) {
@@ -36,8 +36,8 @@ public final class StoreHash {
         db = view.database();
         at = view.readOptions();
         compacted = view.state().compactedRevision();
-        anythingLive = new ViewReader(view).count(KeyRange.all(), revision) > 0;
-        lifetimes = new Lifetimes(view);
+        keys = new ViewReader(view);
+        anythingLive = keys.count(KeyRange.all(), revision) > 0;
     }
 
     /** The hash at a revision that can be read. */
@@ -79,8 +79,7 @@ public final class StoreHash {
         if (changeKey.length == Records.TOMBSTONE_KEY_BYTES) {
             return false;
         }
-        long end = lifetimes.end(key, main, (int) Records.getLong(changeKey, 9));
-        return end > (anythingLive ? revision : compacted);
+        return keys.wasLive(key, main, (int) Records.getLong(changeKey, 9), anythingLive ? revision : compacted);
     }
 
     /**

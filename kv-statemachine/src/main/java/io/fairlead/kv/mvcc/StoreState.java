@@ -27,6 +27,12 @@ public record StoreState(
     private static final int BYTES = 32;
     private static final int BYTES_IF_SKIPPED = BYTES + 16;
 
+    /**
+     * Behind the numbers: the history may lack versions. A build that does not know this would read the past wrongly, and refuses
+     * a record of this length.
+     */
+    private static final byte SPARSE_HISTORY = 1;
+
     /** The state that the newest batch has left. */
     public static StoreState read(KvDatabase db) {
         return of(db.get(Family.META, KEY));
@@ -44,7 +50,7 @@ public record StoreState(
 
     byte[] toBytes() {
         boolean hasSkipped = !skipped.equals(SkippedRevisions.NONE);
-        ByteBuffer out = ByteBuffer.allocate(hasSkipped ? BYTES_IF_SKIPPED : BYTES)
+        ByteBuffer out = ByteBuffer.allocate((hasSkipped ? BYTES_IF_SKIPPED : BYTES) + 1)
                 .putLong(appliedIndex)
                 .putLong(appliedTerm)
                 .putLong(revision)
@@ -52,17 +58,19 @@ public record StoreState(
         if (hasSkipped) {
             out.putLong(skipped.after()).putLong(skipped.last());
         }
-        return out.array();
+        return out.put(SPARSE_HISTORY).array();
     }
 
     private static StoreState of(byte @Nullable [] bytes) {
         if (bytes == null) {
             return FRESH;
         }
-        if (bytes.length != BYTES && bytes.length != BYTES_IF_SKIPPED) {
-            throw new StorageException("the state record has " + bytes.length + " bytes, not " + BYTES);
+        int length =
+                bytes.length % 2 == 1 && bytes[bytes.length - 1] == SPARSE_HISTORY ? bytes.length - 1 : bytes.length;
+        if (length != BYTES && length != BYTES_IF_SKIPPED) {
+            throw new StorageException("the state record of " + bytes.length + " bytes is damaged, or a newer build's");
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes);
+        ByteBuffer in = ByteBuffer.wrap(bytes, 0, length);
         return new StoreState(
                 in.getLong(),
                 in.getLong(),

@@ -53,33 +53,13 @@ public final class ViewReader implements KeySpace {
         if (isPresent(revision) || (live && found.modRevision() <= revision)) {
             return live;
         }
-        try (RocksIterator history = db.iterator(Family.HISTORY, at)) {
-            return getFromHistory(history, key, revision, found);
-        }
+        return new PastVersions(view, buffers).find(key, revision, live ? found : null, found);
     }
 
-    /** Moves {@code history} to the newest version of {@code key} at {@code revision}, and reads it if it was live. */
-    private boolean getFromHistory(RocksIterator history, byte[] key, long revision, StoredVersion found) {
-        byte[] sought = Records.historyKey(key, revision, Integer.MAX_VALUE);
-        history.seek(sought);
-        if (!db.isValid(history)) {
-            return false;
-        }
-        byte[] actual = history.key();
-        int prefix = sought.length - Records.HISTORY_SUFFIX_BYTES + 2;
-        if (actual.length != sought.length || !Arrays.equals(actual, 0, prefix, sought, 0, prefix)) {
-            return false;
-        }
-        if (Records.getLong(history.value(), 0) <= revision) {
-            return false;
-        }
-        buffers.change(
-                db,
-                at,
-                Records.mainOfHistory(actual, actual.length),
-                Records.subOfHistory(actual, actual.length),
-                found);
-        return true;
+    /** Tells if a key had the version of a change at a revision. */
+    boolean wasLive(byte[] key, long main, int sub, long revision) {
+        StoredVersion found = new StoredVersion();
+        return get(key, revision, false, found) && found.modRevision() == main && found.sub() == sub;
     }
 
     @Override
@@ -194,6 +174,7 @@ public final class ViewReader implements KeySpace {
         private final Visitor visitor;
         private final StoredVersion live = new StoredVersion();
         private final StoredVersion past = new StoredVersion();
+        private final PastVersions versions = new PastVersions(view, buffers);
 
         PastScan(KeyRange range, long revision, boolean withValues, Visitor visitor) {
             this.range = range;
@@ -215,9 +196,9 @@ public final class ViewReader implements KeySpace {
                     boolean isLive = order <= 0 && live.modRevision() <= revision;
                     if (isLive) {
                         goOn = visitLive();
-                    } else if (order >= 0
-                            && historyKey != null
-                            && getFromHistory(history, historyKey, revision, past)) {
+                    } else if (order < 0 || historyKey == null
+                            ? versions.findBehind(live, revision, past)
+                            : versions.find(history, historyKey, revision, order == 0 ? live : null, past)) {
                         goOn = visitor.visit(past);
                     }
                     if (order >= 0 && historyKey != null) {

@@ -13,7 +13,7 @@ public enum Family {
     /** Live keys with their newest version. */
     KEY(2, "key"),
 
-    /** Versions that are not the newest any more, by key and falling revision, with the revision that ended them. */
+    /** Some versions that are not the newest any more, by key and falling revision, with the revision that ended them. */
     HISTORY(3, "history"),
 
     /** How many live keys there are from one fence key to the next. */

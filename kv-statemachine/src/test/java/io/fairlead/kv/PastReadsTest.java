@@ -1,0 +1,87 @@
+package io.fairlead.kv;
+
+import static io.fairlead.kv.TestStore.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.RangeRequest;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Few keys with long lives: a read of the past finds every version, though the history has only some of them. */
+class PastReadsTest {
+    /** Neighbours in the history, with and without the byte that is escaped there. */
+    private static final List<String> KEYS = List.of("a", "a\0", "ab", "b", "rare");
+
+    @TempDir
+    Path directory;
+
+    private final TreeMap<Long, List<KeyValue>> seen = new TreeMap<>();
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void every_revision_reads_as_it_did_when_it_was_the_newest(long seed) {
+        Random random = new Random(seed);
+        try (TestStore store = new TestStore(directory)) {
+            change(store, random, 300);
+            checkPast(store);
+
+            long compacted = 100 + random.nextInt(100);
+            store.compact(compacted);
+            seen.headMap(compacted).clear();
+            int hash = hashAtCompaction(store);
+            store.store().compacted(compacted).toCompletableFuture().join();
+            assertThat(hashAtCompaction(store)).isEqualTo(hash);
+
+            store.reopen();
+            change(store, random, 100);
+            checkPast(store);
+        }
+    }
+
+    private void change(TestStore store, Random random, int times) {
+        for (int i = 0; i < times; i++) {
+            String key = KEYS.get(random.nextInt(random.nextInt(8) == 0 ? KEYS.size() : KEYS.size() - 1));
+            int choice = random.nextInt(40);
+            if (choice == 0) {
+                store.delete(DeleteRangeRequest.newBuilder().setKey(bytes(key)));
+            } else {
+                store.put(key, i + (choice < 3 ? "large".repeat(300) : ""));
+            }
+            seen.put(store.store().currentRevision(), store.range(all()).getKvsList());
+        }
+    }
+
+    private void checkPast(TestStore store) {
+        for (Map.Entry<Long, List<KeyValue>> then : seen.entrySet()) {
+            long revision = then.getKey();
+            assertThat(store.range(all().setRevision(revision)).getKvsList())
+                    .as("all keys at %d", revision)
+                    .isEqualTo(then.getValue());
+            for (String key : KEYS) {
+                RangeRequest.Builder one = RangeRequest.newBuilder().setKey(bytes(key));
+                assertThat(store.range(one.setRevision(revision)).getKvsList())
+                        .as("%s at %d", key, revision)
+                        .isEqualTo(then.getValue().stream()
+                                .filter(version -> version.getKey().equals(bytes(key)))
+                                .toList());
+            }
+        }
+    }
+
+    private int hashAtCompaction(TestStore store) {
+        return Arrays.hashCode(store.store().hashKv(seen.firstKey() + 1).body());
+    }
+
+    private static RangeRequest.Builder all() {
+        return RangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
+    }
+}
