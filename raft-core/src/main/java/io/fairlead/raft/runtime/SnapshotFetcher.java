@@ -79,9 +79,17 @@ final class SnapshotFetcher {
         this.reports = reports;
     }
 
-    /** Fetches {@code snapshot} from {@code from}; another fetch is given up. {@code term} is the sender's. */
-    void start(long from, SnapshotMeta snapshot, long term) {
-        background.execute(() -> begin(new Fetch(from, snapshot, term)));
+    /**
+     * Fetches {@code snapshot} from {@code from}; another fetch is given up.
+     *
+     * @param term the sender's
+     * @param first is run before anything is stored
+     */
+    void start(long from, SnapshotMeta snapshot, long term, Runnable first) {
+        background.execute(() -> {
+            first.run();
+            begin(new Fetch(from, snapshot, term));
+        });
     }
 
     /** A piece arrived. Any thread. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Snapshots on their way: taken here, offered to peers, fetched from one, installed; and the log that is cut behind them.
@@ -35,7 +36,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     private final Compaction compaction;
     private long durableIndex;
     private boolean installing;
-    private boolean fetching;
+    private @Nullable SnapshotMeta fetching;
     private long fetchingFrom;
     private long fetchingSince;
     private long submissionsBeforeSnapshot;
@@ -167,7 +168,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     }
 
     private void deleteObsolete() {
-        if (!fetching && !sender.hasServedWithin(IN_USE_NANOS)) {
+        if (fetching == null && !installing && !sender.hasServedWithin(IN_USE_NANOS)) {
             snapshots.deleteObsolete();
         }
     }
@@ -189,23 +190,30 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
 
     /** Fetches what a peer offers. */
     void fetch(long from, SnapshotMeta snapshot) {
-        fetching = true;
+        fetching = snapshot;
         fetchingFrom = from;
         fetchingSince = host.clock().nanoTime();
         submissionsBeforeSnapshot = proposals.submissions();
-        fetcher.start(from, snapshot, core.get().term());
+        fetcher.start(from, snapshot, core.get().term(), snapshots.callOffDeletion());
     }
 
     /** What is being fetched is not needed any more. */
     void abandon(long snapshotId) {
-        fetching = false;
+        fetched(snapshotId);
         fetcher.finish(snapshotId);
+    }
+
+    /** The news may be of a fetch that another one has replaced. */
+    private void fetched(long snapshotId) {
+        if (fetching != null && fetching.id() == snapshotId) {
+            fetching = null;
+        }
     }
 
     @Override
     public void received(SnapshotMeta snapshot) {
         inbox.offer(now -> {
-            fetching = false;
+            fetched(snapshot.id());
             core.get().onSnapshotReceived(snapshot, now);
             if (!installing) {
                 fetcher.finish(snapshot.id());
@@ -216,7 +224,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     @Override
     public void failed(SnapshotMeta snapshot) {
         inbox.offer(now -> {
-            fetching = false;
+            fetched(snapshot.id());
             core.get().onSnapshotFailed(snapshot.id(), now);
         });
     }

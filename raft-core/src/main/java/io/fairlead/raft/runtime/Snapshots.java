@@ -40,6 +40,7 @@ final class Snapshots {
     private final Reports reports;
     private final List<CompletableFuture<Long>> waiting = new ArrayList<>();
     private @Nullable SnapshotMeta latest;
+    private Deletions deletions = new Deletions();
     private boolean taking;
     private long attemptedAt;
     private long neededIndex;
@@ -149,8 +150,10 @@ final class Snapshots {
     /** A snapshot was taken here; meanwhile the applier may have got so far that the next one is due. */
     void onWritten(SnapshotMeta snapshot, long appliedIndex, long durableIndex) {
         taking = false;
-        latest = snapshot;
         long index = snapshot.lastIncluded().index();
+        if (index >= latestIndex()) { // Else a peer's was installed while this one was written.
+            latest = snapshot;
+        }
         List<CompletableFuture<Long>> done = List.copyOf(waiting);
         waiting.clear();
         notifier.execute(() -> done.forEach(each -> each.complete(index)));
@@ -184,13 +187,39 @@ final class Snapshots {
     void deleteObsolete() {
         SnapshotMeta keep = latest;
         if (!taking && keep != null) {
-            writer.execute(() -> {
-                try {
+            Deletions wanted = deletions;
+            writer.execute(() -> wanted.allBut(keep));
+        }
+    }
+
+    /**
+     * A peer's snapshot is about to come, which a deletion that was decided before would take with it.
+     *
+     * @return waits for one that has begun; to be run before the snapshot is stored, and not on the loop
+     */
+    Runnable callOffDeletion() {
+        Deletions unwanted = deletions;
+        deletions = new Deletions();
+        unwanted.isCalledOff = true;
+        return unwanted::awaitEnd;
+    }
+
+    /** Those between two fetches. <b>Threads:</b> any. */
+    private final class Deletions {
+        private volatile boolean isCalledOff;
+
+        synchronized void allBut(SnapshotMeta keep) {
+            try {
+                if (!isCalledOff) {
                     store.deleteObsolete(keep);
-                } catch (IOException e) {
-                    log.warn("group={} could not delete old snapshots", groupId, e);
                 }
-            });
+            } catch (IOException e) {
+                log.warn("group={} could not delete old snapshots", groupId, e);
+            }
+        }
+
+        synchronized void awaitEnd() {
+            assert isCalledOff;
         }
     }
 }

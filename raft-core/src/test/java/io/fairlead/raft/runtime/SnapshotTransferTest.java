@@ -158,7 +158,7 @@ class SnapshotTransferTest {
     }
 
     private void offer() {
-        fetcher.start(SENDER, snapshot, 3);
+        fetcher.start(SENDER, snapshot, 3, () -> {});
     }
 
     private void isHereWhole() throws IOException {
