@@ -180,6 +180,10 @@ public final class Simulation<R> {
             stuck("L9 who was asked to stop has stopped");
             return false;
         }
+        if (!await(patience, () -> !nemesis.isChangingMembers())) { // It may end with another leader.
+            stuck("L2 every call is answered; a change of the membership is not");
+            return false;
+        }
         SimMember<R> leader = readyLeader().orElse(null);
         RaftServer leading = leader == null ? null : leader.server();
         if (leading == null || leading.configuration().voters().size() < 3 || !allAgree()) {

@@ -99,11 +99,13 @@ final class Damage {
         nemesis.restartLater(member, random.chance(0.5) ? random.below(5_000_000) : fault.duration());
     }
 
+    /** One that still goes by a configuration of two, which the leader has never heard of, counts on both. */
     private boolean isIntact(long voter) {
         RaftServer server = cluster.member(voter).server();
         return server != null
                 && server.standing() == Standing.WHOLE
                 && !server.configuration().isJoint()
+                && server.configuration().voters().size() >= 3
                 && !damaged.contains(voter);
     }
 

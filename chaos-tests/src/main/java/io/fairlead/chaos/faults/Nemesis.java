@@ -286,6 +286,11 @@ public final class Nemesis {
         stage.exceptionally(failure -> null).toCompletableFuture().isDone();
     }
 
+    /** Tells if a change of the membership was asked for, and has not come to its end. */
+    public boolean isChangingMembers() {
+        return membership.isChanging();
+    }
+
     /** Ends all faults: the network, disks and clocks behave, everybody is up. */
     public void healAll() {
         end();

@@ -37,10 +37,12 @@ class SessionSimulationTest {
      * 4000035: a snapshot that could not be made visible stayed open for ever. 300040208: a client that thinks for long
      * did not come back for its answer in time. 2000002549, 2000003107: a client gave a new command the number of a refused
      * one, which the group had forgotten by right. 2000008824: a client's sleep and patience were longer than the cluster's time
-     * to heal.
+     * to heal. 2000101124, 2000104599: behind a snapshot of its own a member deleted the one that it had just fetched, and stopped.
+     * 2000100397: a disk was lost that a voter counted on, unknown to the leader. 2000105507: the rest began while the leader
+     * was being removed.
      */
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {4_000_035, 300_040_208, 2_000_002_549, 2_000_003_107, 2_000_008_824})
+    @ValueSource(longs = {4_000_035, 300_040_208, 2_000_002_549, 2_000_003_107, 2_000_008_824, 2_000_101_124, 2_000_104_599, 2_000_100_397, 2_000_105_507})
     void seeds_that_once_failed_hold(long seed) {
         runAndRepeat(seed);
     }
