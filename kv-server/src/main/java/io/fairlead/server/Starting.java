@@ -83,6 +83,10 @@ final class Starting {
             while (cause.getCause() != null) {
                 cause = cause.getCause();
             }
+            if (cause instanceof ClassNotFoundException) {
+                return "the class " + cause.getMessage() + " is missing: a library that the server depends on is not on"
+                        + " the class path, or was excluded in the build";
+            }
             return "a native library cannot be loaded: " + cause.getMessage() + ": if there is none for this machine in"
                     + " lib/native, the temporary directory must allow programs (-Djava.io.tmpdir= in FAIRLEAD_JAVA_OPTS)";
         }
