@@ -1,8 +1,10 @@
 package io.fairlead.kv;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.CheckpointLeasesRequest;
@@ -19,6 +21,7 @@ import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.txn.Txns;
+import io.fairlead.kv.wire.InPlace;
 import io.fairlead.kv.wire.MalformedMessageException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,16 +38,12 @@ public final class KvCommand {
 
     private final Kind kind;
     private final Origin origin;
-    private final byte[] bytes;
-    private final int offset;
-    private final int length;
+    private final ByteString request;
 
-    private KvCommand(Kind kind, Origin origin, byte[] bytes, int offset, int length) {
+    private KvCommand(Kind kind, Origin origin, ByteString request) {
         this.kind = kind;
         this.origin = origin;
-        this.bytes = bytes;
-        this.offset = offset;
-        this.length = length;
+        this.request = request;
     }
 
     /** What can stand in the log. The numbers are for ever. */
@@ -73,6 +72,8 @@ public final class KvCommand {
         /** A {@code TreeRequest}: writes of a client of ZooKeeper. */
         TREE(14, TreeRequest.parser());
 
+        private static final Kind[] ALL = values();
+
         private final int number;
         private final Parser<? extends MessageLite> parser;
 
@@ -82,7 +83,7 @@ public final class KvCommand {
         }
 
         static Kind ofNumber(int number) {
-            for (Kind kind : values()) {
+            for (Kind kind : ALL) {
                 if (kind.number == number) {
                     return kind;
                 }
@@ -152,21 +153,12 @@ public final class KvCommand {
      * @throws MalformedMessageException if the payload is none
      */
     static KvCommand decode(ByteBuffer payload) {
-        byte[] bytes;
-        int start;
-        int size = payload.remaining();
-        if (payload.hasArray()) {
-            bytes = payload.array();
-            start = payload.arrayOffset() + payload.position();
-        } else {
-            bytes = new byte[size];
-            payload.duplicate().get(bytes);
-            start = 0;
-        }
-        if (size < FIXED_BYTES || bytes[start] != FORMAT) {
+        byte[] bytes = new byte[payload.remaining()];
+        payload.get(payload.position(), bytes);
+        if (bytes.length < FIXED_BYTES || bytes[0] != FORMAT) {
             throw new MalformedMessageException("not a command of format " + FORMAT);
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes, start, size);
+        ByteBuffer in = ByteBuffer.wrap(bytes);
         in.get();
         Kind kind = Kind.ofNumber(in.get());
         long requestId = in.getLong();
@@ -179,7 +171,7 @@ public final class KvCommand {
         String user = userLength == 0 ? "" : new String(bytes, in.position(), userLength, StandardCharsets.UTF_8);
         int offset = in.position() + userLength;
         Origin origin = new Origin(requestId, clockMillis, user, authRevision);
-        return new KvCommand(kind, origin, bytes, offset, start + size - offset);
+        return new KvCommand(kind, origin, UnsafeByteOperations.unsafeWrap(bytes, offset, bytes.length - offset));
     }
 
     Kind kind() {
@@ -192,6 +184,6 @@ public final class KvCommand {
 
     /** Parses the request, a message of the kind's type. */
     MessageLite request() throws InvalidProtocolBufferException {
-        return kind.parser.parseFrom(bytes, offset, length);
+        return InPlace.parse(kind.parser, request);
     }
 }

@@ -94,14 +94,14 @@ public final class KvResult {
                 + ProtoWriter.int64Size(2, header.getMemberId())
                 + ProtoWriter.int64Size(3, revision)
                 + ProtoWriter.int64Size(4, header.getRaftTerm());
-        ProtoWriter writer = new ProtoWriter(headerBytes + body.length + 32);
+        ProtoWriter writer = new ProtoWriter(ProtoWriter.messageSize(1, headerBytes) + body.length);
         writer.header(1, headerBytes);
         writer.int64(1, header.getClusterId());
         writer.int64(2, header.getMemberId());
         writer.int64(3, revision);
         writer.int64(4, header.getRaftTerm());
         writer.raw(body, 0, body.length);
-        return writer.toByteArray();
+        return writer.finish();
     }
 
     /** The response as a message, with {@code header}, whose revision is replaced. */

@@ -7,6 +7,7 @@ import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeChildren;
 import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.kv.wire.InPlace;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,7 +62,7 @@ final class Tree {
 
     private static <T> @Nullable T parsed(KeyValue entry, Parser<T> parser) {
         try {
-            return parser.parseFrom(entry.getValue());
+            return InPlace.parse(parser, entry.getValue());
         } catch (InvalidProtocolBufferException e) {
             return null; // Somebody has put something else there.
         }

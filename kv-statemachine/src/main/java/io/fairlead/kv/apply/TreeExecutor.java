@@ -123,8 +123,7 @@ public final class TreeExecutor {
             if (value.isEmpty()) {
                 keys.delete(KeyRange.of(key));
             } else {
-                byte[] bytes = value.get().toByteArray();
-                keys.put(key, bytes, 0, bytes.length, value.get() instanceof Znode node ? ownerOf(node) : 0);
+                keys.put(key, value.get().toByteString(), value.get() instanceof Znode node ? ownerOf(node) : 0);
             }
         });
     }

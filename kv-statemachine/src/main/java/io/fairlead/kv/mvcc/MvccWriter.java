@@ -1,5 +1,6 @@
 package io.fairlead.kv.mvcc;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.Revision;
@@ -29,8 +30,6 @@ import org.rocksdb.RocksIterator;
  * <p><b>Memory:</b> bounded, however much a write changes.
  */
 public final class MvccWriter implements KeySpace {
-    private static final byte[] NOTHING = {};
-
     /** How much a write may change before that goes into the database. */
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
@@ -136,10 +135,11 @@ public final class MvccWriter implements KeySpace {
     }
 
     /** Sets a key; the key belongs to the store from here on, the value is copied. */
-    public void put(byte[] key, byte[] value, int valueOffset, int valueLength, long lease) {
+    public void put(byte[] key, ByteString value, long lease) {
+        int valueLength = value.size();
         if (account.has(key)) {
             long before = get(key, 0, true, found) ? found.valueLength() : -1;
-            account.put(key, Arrays.copyOfRange(value, valueOffset, valueOffset + valueLength), before);
+            account.put(key, value.toByteArray(), before);
         }
         long main = revision + 1;
         int sub = changes++;
@@ -151,13 +151,18 @@ public final class MvccWriter implements KeySpace {
         }
         long create = change.isLive() ? change.create : main;
         long version = change.isLive() ? change.version + 1 : 1;
-        byte[] keyValue = Records.keyValue(key, create, main, version, value, valueOffset, valueLength, lease);
+        byte[] keyValue = Records.keyValue(key, create, main, version, value, lease);
         end(key, change, main, PastVersions.isEntered(version, valueLength));
         change.set(keyValue, create, main, sub, version, valueLength, lease);
         Records.revisionKey(revisionKey, main, sub);
         putChange(Records.REVISION_KEY_BYTES, keyValue);
         made.add(new Change(key, keyValue, main, false, prevMain, prevSub));
         writeIfMuch();
+    }
+
+    /** The same, with a part of an array as the value. */
+    public void put(byte[] key, byte[] value, int valueOffset, int valueLength, long lease) {
+        put(key, ByteString.copyFrom(value, valueOffset, valueLength), lease);
     }
 
     /** Deletes the live keys of a range, one change each in their order. Returns how many. */
@@ -210,7 +215,7 @@ public final class MvccWriter implements KeySpace {
         }
         Records.revisionKey(revisionKey, main, sub);
         revisionKey[Records.REVISION_KEY_BYTES] = 't';
-        byte[] tombstone = Records.keyValue(key, 0, 0, 0, NOTHING, 0, 0, 0);
+        byte[] tombstone = Records.keyValue(key, 0, 0, 0, ByteString.EMPTY, 0);
         putChange(Records.TOMBSTONE_KEY_BYTES, tombstone);
         made.add(new Change(key, tombstone, main, true, change.mod, change.sub));
         change.delete();

@@ -1,5 +1,6 @@
 package io.fairlead.kv.mvcc;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ final class PendingVersion {
         Records.putInt(header, 0, sub);
         if (valueLength > Records.MAX_INLINE_VALUE_BYTES) {
             header[4] = Records.VALUE_ELSEWHERE;
-            bytes = Records.keyValue(key, create, mod, version, NOTHING, 0, 0, lease);
+            bytes = Records.keyValue(key, create, mod, version, ByteString.EMPTY, lease);
         }
         batch.putHeader(Family.KEY, key, key.length, header.length + bytes.length);
         batch.append(header, 0, header.length);

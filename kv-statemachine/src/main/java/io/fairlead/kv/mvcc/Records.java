@@ -1,5 +1,6 @@
 package io.fairlead.kv.mvcc;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.wire.ProtoWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -117,22 +118,20 @@ final class Records {
     }
 
     /** The serialized {@code mvccpb.KeyValue}. */
-    static byte[] keyValue(
-            byte[] key, long create, long mod, long version, byte[] value, int from, int length, long lease) {
+    static byte[] keyValue(byte[] key, long create, long mod, long version, ByteString value, long lease) {
         ProtoWriter out = new ProtoWriter(ProtoWriter.bytesSize(StoredVersion.KEY_FIELD, key.length)
                 + ProtoWriter.int64Size(StoredVersion.CREATE_FIELD, create)
                 + ProtoWriter.int64Size(StoredVersion.MOD_FIELD, mod)
                 + ProtoWriter.int64Size(StoredVersion.VERSION_FIELD, version)
-                + ProtoWriter.bytesSize(StoredVersion.VALUE_FIELD, length)
-                + ProtoWriter.int64Size(StoredVersion.LEASE_FIELD, lease)
-                + 16);
+                + ProtoWriter.bytesSize(StoredVersion.VALUE_FIELD, value.size())
+                + ProtoWriter.int64Size(StoredVersion.LEASE_FIELD, lease));
         out.bytes(StoredVersion.KEY_FIELD, key);
         out.int64(StoredVersion.CREATE_FIELD, create);
         out.int64(StoredVersion.MOD_FIELD, mod);
         out.int64(StoredVersion.VERSION_FIELD, version);
-        out.bytes(StoredVersion.VALUE_FIELD, value, from, length);
+        out.bytes(StoredVersion.VALUE_FIELD, value);
         out.int64(StoredVersion.LEASE_FIELD, lease);
-        return out.toByteArray();
+        return out.finish();
     }
 
     static byte[] longValue(long value) {

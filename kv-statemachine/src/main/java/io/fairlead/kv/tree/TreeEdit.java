@@ -3,6 +3,7 @@ package io.fairlead.kv.tree;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TreeOpResult;
 import io.fairlead.kv.proto.TreeRequest;
@@ -10,6 +11,7 @@ import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.proto.ZnodeChildren;
 import io.fairlead.kv.tree.TreeException.Reason;
+import io.fairlead.kv.wire.InPlace;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +40,7 @@ public final class TreeEdit {
 
     /** The keys as they were before. */
     public interface Stored {
-        /** A value; null if the key has none. */
+        /** A copy of a value; null if the key has none. */
         byte @Nullable [] get(String key);
     }
 
@@ -215,7 +217,7 @@ public final class TreeEdit {
         // Counts of children are read for results, too, which only one member makes: all must come to the same sum.
         readBytes += value == null || !key.startsWith(TreePaths.NODES) ? 0 : value.length;
         try {
-            return value == null ? null : parser.parseFrom(value);
+            return value == null ? null : InPlace.parse(parser, UnsafeByteOperations.unsafeWrap(value));
         } catch (InvalidProtocolBufferException e) {
             return null; // Somebody has put something else there.
         }

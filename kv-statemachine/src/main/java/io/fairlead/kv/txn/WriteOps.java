@@ -1,5 +1,6 @@
 package io.fairlead.kv.txn;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.mvcc.MvccWriter;
@@ -60,19 +61,19 @@ public final class WriteOps {
     /** Executes a put that was checked; {@code out} gets the response's fields behind the header. */
     public void put(PutRequest put, ProtoWriter out) {
         byte[] key = put.getKey().toByteArray();
-        byte[] value = put.getValue().toByteArray();
+        ByteString value = put.getValue();
         long lease = put.getLease();
         if (put.getPrevKv() || put.getIgnoreValue() || put.getIgnoreLease()) {
             StoredVersion previous = new StoredVersion();
             if (writer.get(key, 0, true, previous)) {
-                value = put.getIgnoreValue() ? previous.value() : value;
+                value = put.getIgnoreValue() ? ByteString.copyFrom(previous.value()) : value;
                 lease = put.getIgnoreLease() ? previous.lease() : lease;
                 if (put.getPrevKv()) {
                     previous.writeTo(out, PREV_KV, true);
                 }
             }
         }
-        writer.put(key, value, 0, value.length, lease);
+        writer.put(key, value, lease);
     }
 
     /** Executes a deletion; {@code out} gets the response's fields behind the header. */

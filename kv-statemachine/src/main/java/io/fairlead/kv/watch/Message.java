@@ -35,29 +35,40 @@ final class Message implements WatchEvents {
     static Message of(List<WatchedChange> changes, boolean withPrevious, long revision, boolean cut) {
         long bytes = 0;
         for (WatchedChange change : changes) {
-            bytes += change.bytes();
+            bytes += ProtoWriter.messageSize(EVENTS, sizeOf(change.change(), withPrevious ? change.previous() : null));
         }
         ProtoWriter out = new ProtoWriter(Math.toIntExact(bytes));
         for (WatchedChange change : changes) {
             write(out, change.change(), withPrevious ? change.previous() : null);
         }
-        return new Message(revision, cut, out.toByteArray());
+        return new Message(revision, cut, out.finish());
+    }
+
+    private static int sizeOf(Change change, byte @Nullable [] previous) {
+        return ProtoWriter.int64Size(TYPE, typeOf(change))
+                + ProtoWriter.bytesSize(KEY_VALUE, keyValueSizeOf(change))
+                + (previous == null ? 0 : ProtoWriter.bytesSize(PREVIOUS, previous.length));
+    }
+
+    private static int typeOf(Change change) {
+        return change.isDeletion() ? Event.EventType.DELETE_VALUE : Event.EventType.PUT_VALUE;
+    }
+
+    private static int keyValueSizeOf(Change change) {
+        return change.keyValue().length + ProtoWriter.int64Size(MOD_REVISION, missingRevisionOf(change));
+    }
+
+    /** A put has it in its key-value. */
+    private static long missingRevisionOf(Change change) {
+        return change.isDeletion() ? change.revision() : 0;
     }
 
     private static void write(ProtoWriter out, Change change, byte @Nullable [] previous) {
-        byte[] keyValue = change.keyValue();
-        int type = change.isDeletion() ? Event.EventType.DELETE_VALUE : Event.EventType.PUT_VALUE;
-        long modRevision = change.isDeletion() ? change.revision() : 0; // a put has it in its key-value
-        int length = keyValue.length + ProtoWriter.int64Size(MOD_REVISION, modRevision);
-        out.header(
-                EVENTS,
-                ProtoWriter.int64Size(TYPE, type)
-                        + ProtoWriter.bytesSize(KEY_VALUE, length)
-                        + (previous == null ? 0 : ProtoWriter.bytesSize(PREVIOUS, previous.length)));
-        out.int64(TYPE, type);
-        out.header(KEY_VALUE, length);
-        out.raw(keyValue, 0, keyValue.length);
-        out.int64(MOD_REVISION, modRevision);
+        out.header(EVENTS, sizeOf(change, previous));
+        out.int64(TYPE, typeOf(change));
+        out.header(KEY_VALUE, keyValueSizeOf(change));
+        out.raw(change.keyValue(), 0, change.keyValue().length);
+        out.int64(MOD_REVISION, missingRevisionOf(change));
         if (previous != null) {
             out.message(PREVIOUS, previous, 0, previous.length);
         }

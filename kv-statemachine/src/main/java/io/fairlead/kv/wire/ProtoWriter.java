@@ -1,5 +1,6 @@
 package io.fairlead.kv.wire;
 
+import com.google.protobuf.ByteString;
 import java.util.Arrays;
 
 /**
@@ -72,9 +73,14 @@ public final class ProtoWriter {
         return Arrays.copyOf(buffer, size);
     }
 
+    /** What was written, without a copy if it is as long as was foreseen. Nothing is written behind this. */
+    public byte[] finish() {
+        return size == buffer.length ? buffer : toByteArray();
+    }
+
     /** Writes an integer field, unless it is 0. */
     public void int64(int field, long value) {
-        if (value != 0 && ensure(12)) {
+        if (value != 0 && (hasRoomForNumber() || ensure(int64Size(field, value)))) {
             tag(field, VARINT);
             varint(value);
         }
@@ -97,6 +103,17 @@ public final class ProtoWriter {
         bytes(field, source, 0, source.length);
     }
 
+    /** Writes a bytes field, unless it is empty. */
+    public void bytes(int field, ByteString source) {
+        if (!source.isEmpty()) {
+            header(field, source.size());
+            if (ensure(source.size())) {
+                source.copyTo(buffer, size);
+                size += source.size();
+            }
+        }
+    }
+
     /** Writes an embedded message, also an empty one. */
     public void message(int field, byte[] source, int offset, int length) {
         header(field, length);
@@ -105,7 +122,7 @@ public final class ProtoWriter {
 
     /** Writes the start of an embedded message whose {@code length} bytes follow with {@link #raw}. */
     public void header(int field, int length) {
-        if (ensure(12)) {
+        if (hasRoomForNumber() || ensure(messageSize(field, length) - length)) {
             tag(field, LENGTH_DELIMITED);
             varint(length);
         }
@@ -158,6 +175,11 @@ public final class ProtoWriter {
             rest >>>= 7;
         }
         buffer[size++] = (byte) rest;
+    }
+
+    /** For any tag and number, so that nobody has to count their bytes. */
+    private boolean hasRoomForNumber() {
+        return buffer.length - size >= 15;
     }
 
     private boolean ensure(int more) {

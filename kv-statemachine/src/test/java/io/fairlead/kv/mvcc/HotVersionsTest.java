@@ -2,6 +2,7 @@ package io.fairlead.kv.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ class HotVersionsTest {
     private static byte[] keyValue(byte[] key, long mod, int valueBytes) {
         byte[] value = new byte[valueBytes];
         Arrays.fill(value, (byte) mod);
-        return Records.keyValue(key, 2, mod, 3, value, 0, valueBytes, 0);
+        return Records.keyValue(key, 2, mod, 3, ByteString.copyFrom(value), 0);
     }
 
     @Test
