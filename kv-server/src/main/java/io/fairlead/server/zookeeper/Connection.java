@@ -42,6 +42,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final Ensemble ensemble;
     private final Channel channel;
     private final Credentials who;
+    private final Activity activity;
     private final Replies replies;
     private final Reads reads;
     private final Runnable evict = this::close;
@@ -54,7 +55,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable Runnable due;
 
     private int queuedBytes;
-    private long received;
     private boolean isWaiting;
     private boolean isServing;
     private boolean isLeaving;
@@ -63,7 +63,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.ensemble = ensemble;
         this.channel = channel;
         this.who = who;
-        replies = new Replies(channel, ensemble.traffic());
+        activity = new Activity(ensemble.traffic());
+        replies = new Replies(channel, activity);
         reads = new Reads(ensemble.mirror(), ensemble.watches(), who, replies);
     }
 
@@ -72,8 +73,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         byte[] bytes = (byte[]) frame;
         queued.add(Unpooled.wrappedBuffer(bytes));
         queuedBytes += bytes.length;
-        received++;
-        ensemble.traffic().received++;
+        activity.received();
         if (liveness != null) {
             liveness.heard();
         }
@@ -168,7 +168,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         long began = System.nanoTime();
         var unused = stage.thenAcceptAsync(
                         result -> {
-                            ensemble.traffic().waits.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+                            activity.waited(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
                             due = () -> then.accept(result);
                             isWaiting = false;
                             serve();
@@ -226,6 +226,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void next() {
+        activity.serves(queued.element().getInt(Integer.BYTES));
         if (isWrite(queued.element())) {
             write();
             return;
@@ -319,10 +320,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return queued.size();
     }
 
-    /** As {@code stat} lists it. */
-    @Override
-    public String toString() {
-        return " /" + who.address() + "[1](queued=" + outstanding() + ",recved=" + received + ",sent="
-                + (received - outstanding()) + ")";
+    /** As {@code stat} lists it; {@code cons} says more of one that has a session. */
+    String describe(boolean inFull) {
+        return " /" + who.address() + "[1]("
+                + (inFull && liveness != null
+                        ? activity.inFull(outstanding(), session)
+                        : activity.inBrief(outstanding()))
+                + ")\n";
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.stream.Collectors;
 
-/** What monitors ask. They show no credentials, so no path or session is told, and where users are asked for, no client. */
+/** What monitors ask. They show no credentials, so no path is told, and where users are asked for, no client or session. */
 record FourLetterWords(Ensemble ensemble, Collection<Connection> connections, int port) {
     /** The release whose protocol is spoken, in the form that all parsers take. */
     private static final String VERSION = "3.9.6-fairlead, built on 11/01/2026 00:00 GMT";
@@ -15,14 +15,13 @@ record FourLetterWords(Ensemble ensemble, Collection<Connection> connections, in
         if (!ensemble.replica().standing().hasLeader() && word.matches("srvr|stat|mntr|isro")) {
             return word.equals("isro") ? "null" : "This ZooKeeper instance is not currently serving requests\n";
         }
-        String clients =
-                namesClients ? connections.stream().map(one -> one + "\n").collect(Collectors.joining()) : "";
+        Collection<Connection> named = namesClients ? connections : List.of();
         return switch (word) {
             case "ruok" -> "imok";
             case "isro" -> "rw";
             case "srvr" -> summary("");
-            case "stat" -> summary("Clients:\n" + clients + "\n");
-            case "cons" -> clients + "\n";
+            case "stat" -> summary("Clients:\n" + list(named, false));
+            case "cons" -> list(named, true);
             case "mntr" -> figures();
             case "wchs" -> ensemble.watches().summary();
             case "envi" -> "Environment:\nzookeeper.version=" + VERSION + "\njava.version=" + Runtime.version() + "\n";
@@ -34,6 +33,10 @@ record FourLetterWords(Ensemble ensemble, Collection<Connection> connections, in
                 word + " is not executed because it is not in the whitelist.\n";
             default -> "";
         };
+    }
+
+    private static String list(Collection<Connection> clients, boolean inFull) {
+        return clients.stream().map(one -> one.describe(inFull)).collect(Collectors.joining("", "", "\n"));
     }
 
     private String mode() {

@@ -32,6 +32,25 @@ final class OpCode {
 
     private OpCode() {}
 
+    /** What ZooKeeper calls it when it lists connections. */
+    static String shortName(int code) {
+        return switch (code) {
+            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> "CREA";
+            case DELETE -> "DELE";
+            case EXISTS -> "EXIS";
+            case GET_DATA -> "GETD";
+            case SET_DATA -> "SETD";
+            case GET_ACL -> "GETA";
+            case SET_ACL -> "SETA";
+            case GET_CHILDREN, GET_CHILDREN2 -> "GETC";
+            case SYNC -> "SYNC";
+            case PING -> "PING";
+            case MULTI -> "MULT";
+            case SET_WATCHES, SET_WATCHES2 -> "SETW";
+            default -> "NA";
+        };
+    }
+
     static boolean isWrite(int code) {
         return switch (code) {
             case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, SET_DATA, SET_ACL, CHECK, MULTI -> true;

@@ -16,16 +16,17 @@ final class Replies {
     private static final int CONNECTED = 3;
 
     private final Channel channel;
-    private final Traffic traffic;
+    private final Activity activity;
     private @Nullable ByteBuf gathered;
 
-    Replies(Channel channel, Traffic traffic) {
+    Replies(Channel channel, Activity activity) {
         this.channel = channel;
-        this.traffic = traffic;
+        this.activity = activity;
     }
 
     /** A reply; if {@code body} throws a {@link TreeException}, one with that error. */
     void reply(int xid, long zxid, Consumer<ByteBuf> body) {
+        activity.replied(xid, zxid);
         frame(out -> {
             int error = out.writeInt(xid).writeLong(zxid).writerIndex();
             try {
@@ -54,7 +55,7 @@ final class Replies {
             throw e;
         }
         out.setInt(start, out.writerIndex() - start - Integer.BYTES);
-        traffic.sent++;
+        activity.sent();
         if (out.writerIndex() > ENOUGH_BYTES) {
             flush();
         }
@@ -64,6 +65,7 @@ final class Replies {
         ByteBuf out = gathered;
         gathered = null;
         if (out != null) {
+            activity.flushed();
             var unused = channel.writeAndFlush(out, channel.voidPromise());
             if (channel.bytesBeforeWritable() > MAX_UNREAD_BYTES) {
                 close();

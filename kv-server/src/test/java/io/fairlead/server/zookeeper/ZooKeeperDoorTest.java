@@ -183,6 +183,19 @@ class ZooKeeperDoorTest {
     }
 
     @Test
+    void connections_are_listed_as_the_parsers_of_monitors_expect_them(EmbeddedKv kv) throws Exception {
+        EmbeddedMember leader = Doors.leader(kv);
+        ZooKeeper zk = connect(40_000, leader);
+        create(zk, "/listed", CreateMode.EPHEMERAL);
+
+        assertThat(ask(leader, "cons".getBytes(UTF_8)))
+                .containsPattern(" /127.0.0.1:\\d+\\[1]\\(queued=0,recved=\\d+,sent=\\d+,sid=0x"
+                        + Long.toHexString(zk.getSessionId())
+                        + ",lop=(CREA|PING),est=\\d+,to=40000,lcxid=0x1,lzxid=0x\\w+,lresp=\\d+,llat=\\d+,minlat=\\d+"
+                        + ",avglat=\\d+,maxlat=\\d+\\)\n");
+    }
+
+    @Test
     void a_digest_signs_a_user_in_whose_roles_count() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             EmbeddedMember member = kv.members().get(0);
