@@ -77,8 +77,8 @@ public record Case(
                     .watchedBy(new Audience(100, 10, false), "put-one-key-busy"),
             new Case("put-100-watchers", Operation.PUT, 100, 10, 100_000, 120_000)
                     .watchedBy(new Audience(1000, 10, true), ""),
-            new Case("put-one-key", Operation.PUT, 10, 1, 4_000, 8_000).onKeys(1, 400),
-            new Case("watch-100", Operation.PUT, 10, 1, 4_000, 8_000)
+            new Case("put-one-key", Operation.PUT, 10, 1, 20_000, 8_000).onKeys(1, 400),
+            new Case("watch-100", Operation.PUT, 10, 1, 20_000, 8_000)
                     .onKeys(1, 400)
                     .watchedBy(new Audience(100, 10, false), "put-one-key"));
 
@@ -141,6 +141,11 @@ public record Case(
         return warmUpOps == 0;
     }
 
+    /** What warms members up for a case with a rate, at which that would take minutes: the same from one client without a pause. */
+    Case hurried() {
+        return new Case(name, operation, 1, 1, warmUpOps, 1, keys, 0, anyMember, audience, unwatched);
+    }
+
     /** Tells if this case needs leases or watches as etcd has them. */
     boolean isEtcdOnly() {
         return (FURTHER.contains(this) && operation != Operation.CREATE) || operation == Operation.TXN;
@@ -176,7 +181,7 @@ public record Case(
                 false,
                 clients,
                 1,
-                scaled(warmUpOps, hasJit ? scale : scale / 20),
+                rate > 0 ? Math.round(rate) : scaled(warmUpOps, hasJit ? scale : scale / 20),
                 scaled(ops, scale),
                 TIME,
                 pids,

@@ -111,16 +111,23 @@ final class Comparison {
 
     private Outcome measure(Product product, Cluster cluster, Case test, int round)
             throws IOException, InterruptedException {
+        if (test.rate() > 0) {
+            run(product, cluster, test.hurried());
+        }
         double before = probe.syncsPerSecond();
-        LoadResult result = load(product, cluster, settings.anyMember() || test.anyMember())
+        LoadResult result = run(product, cluster, test);
+        double after = probe.syncsPerSecond();
+        boolean held = probe.isThrottled(before) || probe.isThrottled(after);
+        return Outcome.of(product.name(), test.name(), round, result).onDisk(before, after, held);
+    }
+
+    private LoadResult run(Product product, Cluster cluster, Case test) throws IOException, InterruptedException {
+        return load(product, cluster, settings.anyMember() || test.anyMember())
                 .run(test.plan(
                         settings.valueBytes(),
                         settings.keySpace(),
                         settings.scale(),
                         product.hasJit(),
                         cluster.pids()));
-        double after = probe.syncsPerSecond();
-        boolean held = probe.isThrottled(before) || probe.isThrottled(after);
-        return Outcome.of(product.name(), test.name(), round, result).onDisk(before, after, held);
     }
 }
