@@ -23,12 +23,13 @@ public final class Burst {
     /** The same task as a burst. It must not wait for its answers to leave. */
     public static Runnable of(Runnable task) {
         return () -> {
+            Burst outer = CURRENT.get();
             Burst burst = new Burst();
             CURRENT.set(burst);
             try {
                 task.run();
             } finally {
-                CURRENT.set(null);
+                CURRENT.set(outer);
                 burst.send();
             }
         };

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class GrpcLoop {
     private final EventLoop loop;
     private final AnswerQueue answers;
+    private final SharedBarriers barriers;
     private final Deadlines deadlines;
     private final LeaderWatch leaderWatch;
     private final RequestRoom requestRoom;
@@ -24,6 +25,7 @@ final class GrpcLoop {
     GrpcLoop(EventLoop loop, LeaderWatch.Standing standing, RequestRoom requestRoom, LongAdder refused) {
         this.loop = loop;
         this.answers = new AnswerQueue(loop);
+        this.barriers = new SharedBarriers(loop);
         this.deadlines = new Deadlines(loop);
         this.leaderWatch = new LeaderWatch(loop, standing);
         this.requestRoom = requestRoom;
@@ -33,6 +35,11 @@ final class GrpcLoop {
     /** Where answers go from any thread. */
     AnswerQueue answers() {
         return answers;
+    }
+
+    /** What linearizable reads wait for, from any thread. */
+    SharedBarriers barriers() {
+        return barriers;
     }
 
     Deadlines deadlines() {

@@ -11,7 +11,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -315,6 +318,11 @@ final class GrpcStream implements Caller, RequestRoom.Guest {
     @Override
     public FloodGate.Lane lane() {
         return connection.lane();
+    }
+
+    @Override
+    public void behind(Supplier<? extends CompletionStage<?>> barrier, Consumer<@Nullable Throwable> then) {
+        connection.loop().barriers().behind(barrier, then);
     }
 
     @Override

@@ -299,7 +299,7 @@ public final class Replica implements AutoCloseable {
             read(caller, length, read, done);
         } else {
             floods.reads(caller.lane());
-            group.readBarrier(Consistency.LINEARIZABLE).whenComplete((index, failure) -> {
+            caller.behind(() -> group.readBarrier(Consistency.LINEARIZABLE), failure -> {
                 if (failure != null) {
                     noteIfSlow(caller, request, done.beganNanos);
                     done.completeExceptionally(refusals.counted(ReplicaException.of(failure)));
