@@ -42,7 +42,18 @@ class SessionSimulationTest {
      * was being removed.
      */
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {4_000_035, 300_040_208, 2_000_002_549, 2_000_003_107, 2_000_008_824, 2_000_101_124, 2_000_104_599, 2_000_100_397, 2_000_105_507})
+    @ValueSource(
+            longs = {
+                4_000_035,
+                300_040_208,
+                2_000_002_549,
+                2_000_003_107,
+                2_000_008_824,
+                2_000_101_124,
+                2_000_104_599,
+                2_000_100_397,
+                2_000_105_507
+            })
     void seeds_that_once_failed_hold(long seed) {
         runAndRepeat(seed);
     }

@@ -1,17 +1,22 @@
 package io.fairlead.kv.watch;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.mvcc.Change;
 import io.fairlead.kv.proto.Event;
-import io.fairlead.kv.proto.WatchResponse;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.wire.InPlace;
 import io.fairlead.kv.wire.ProtoWriter;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events in the form in which they travel.
+ * Events in the forms in which they are taken: bytes for clients, objects for the server itself. Each is made when somebody asks
+ * for it, and the objects share their keys and values with the changes.
  *
- * <p><b>Threads:</b> any; immutable, save that the events are parsed when somebody asks for them.
+ * <p><b>Threads:</b> any; two that ask at once make the same twice.
  */
 final class Message implements WatchEvents {
     private static final int EVENTS = 11;
@@ -22,56 +27,23 @@ final class Message implements WatchEvents {
 
     private final long revision;
     private final boolean cut;
-    private final byte[] encoded;
+    private final List<Item> items;
+    private volatile byte @Nullable [] encoded;
     private volatile @Nullable List<Event> events;
 
-    private Message(long revision, boolean cut, byte[] encoded) {
+    private Message(long revision, boolean cut, List<Item> items) {
         this.revision = revision;
         this.cut = cut;
-        this.encoded = encoded;
+        this.items = items;
     }
 
     /** A message with {@code changes}. */
     static Message of(List<WatchedChange> changes, boolean withPrevious, long revision, boolean cut) {
-        long bytes = 0;
+        List<Item> items = new ArrayList<>(changes.size());
         for (WatchedChange change : changes) {
-            bytes += ProtoWriter.messageSize(EVENTS, sizeOf(change.change(), withPrevious ? change.previous() : null));
+            items.add(new Item(change.change(), withPrevious ? change.previous() : null));
         }
-        ProtoWriter out = new ProtoWriter(Math.toIntExact(bytes));
-        for (WatchedChange change : changes) {
-            write(out, change.change(), withPrevious ? change.previous() : null);
-        }
-        return new Message(revision, cut, out.finish());
-    }
-
-    private static int sizeOf(Change change, byte @Nullable [] previous) {
-        return ProtoWriter.int64Size(TYPE, typeOf(change))
-                + ProtoWriter.bytesSize(KEY_VALUE, keyValueSizeOf(change))
-                + (previous == null ? 0 : ProtoWriter.bytesSize(PREVIOUS, previous.length));
-    }
-
-    private static int typeOf(Change change) {
-        return change.isDeletion() ? Event.EventType.DELETE_VALUE : Event.EventType.PUT_VALUE;
-    }
-
-    private static int keyValueSizeOf(Change change) {
-        return change.keyValue().length + ProtoWriter.int64Size(MOD_REVISION, missingRevisionOf(change));
-    }
-
-    /** A put has it in its key-value. */
-    private static long missingRevisionOf(Change change) {
-        return change.isDeletion() ? change.revision() : 0;
-    }
-
-    private static void write(ProtoWriter out, Change change, byte @Nullable [] previous) {
-        out.header(EVENTS, sizeOf(change, previous));
-        out.int64(TYPE, typeOf(change));
-        out.header(KEY_VALUE, keyValueSizeOf(change));
-        out.raw(change.keyValue(), 0, change.keyValue().length);
-        out.int64(MOD_REVISION, missingRevisionOf(change));
-        if (previous != null) {
-            out.message(PREVIOUS, previous, 0, previous.length);
-        }
+        return new Message(revision, cut, items);
     }
 
     @Override
@@ -86,20 +58,95 @@ final class Message implements WatchEvents {
 
     @Override
     public byte[] encoded() {
-        return encoded;
+        byte[] bytes = encoded;
+        if (bytes == null) {
+            long length = 0;
+            for (Item item : items) {
+                length += ProtoWriter.messageSize(EVENTS, item.size());
+            }
+            ProtoWriter out = new ProtoWriter(Math.toIntExact(length));
+            for (Item item : items) {
+                item.writeTo(out);
+            }
+            bytes = out.finish();
+            encoded = bytes;
+        }
+        return bytes;
     }
 
     @Override
     public List<Event> events() {
-        List<Event> parsed = events;
-        if (parsed == null) {
-            try {
-                parsed = WatchResponse.parseFrom(encoded).getEventsList();
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("what was just written cannot be read", e);
+        List<Event> made = events;
+        if (made == null) {
+            List<Event> all = new ArrayList<>(items.size());
+            for (Item item : items) {
+                all.add(item.toEvent());
             }
-            events = parsed;
+            made = Collections.unmodifiableList(all);
+            events = made;
         }
-        return parsed;
+        return made;
+    }
+
+    /** One event. */
+    private static final class Item {
+        private final Change change;
+        private final byte @Nullable [] previous;
+
+        Item(Change change, byte @Nullable [] previous) {
+            this.change = change;
+            this.previous = previous;
+        }
+
+        int size() {
+            return ProtoWriter.int64Size(TYPE, type())
+                    + ProtoWriter.bytesSize(KEY_VALUE, keyValueSize())
+                    + (previous == null ? 0 : ProtoWriter.bytesSize(PREVIOUS, previous.length));
+        }
+
+        void writeTo(ProtoWriter out) {
+            out.header(EVENTS, size());
+            out.int64(TYPE, type());
+            out.header(KEY_VALUE, keyValueSize());
+            out.raw(change.keyValue(), 0, change.keyValue().length);
+            out.int64(MOD_REVISION, missingRevision());
+            if (previous != null) {
+                out.message(PREVIOUS, previous, 0, previous.length);
+            }
+        }
+
+        Event toEvent() {
+            KeyValue now = parsed(change.keyValue());
+            Event.Builder event = Event.newBuilder()
+                    .setTypeValue(type())
+                    .setKv(
+                            change.isDeletion()
+                                    ? now.toBuilder()
+                                            .setModRevision(change.revision())
+                                            .build()
+                                    : now);
+            return (previous == null ? event : event.setPrevKv(parsed(previous))).build();
+        }
+
+        private int type() {
+            return change.isDeletion() ? Event.EventType.DELETE_VALUE : Event.EventType.PUT_VALUE;
+        }
+
+        private int keyValueSize() {
+            return change.keyValue().length + ProtoWriter.int64Size(MOD_REVISION, missingRevision());
+        }
+
+        /** A put has it in its key-value. */
+        private long missingRevision() {
+            return change.isDeletion() ? change.revision() : 0;
+        }
+
+        private static KeyValue parsed(byte[] keyValue) {
+            try {
+                return InPlace.parse(KeyValue.parser(), UnsafeByteOperations.unsafeWrap(keyValue));
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("what the store has written cannot be read", e);
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.fairlead.kv.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.proto.Event;
+import io.fairlead.kv.proto.WatchResponse;
 import io.fairlead.kv.watch.History.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -139,6 +140,12 @@ final class CheckedWatch implements WatchListener {
         hear();
         Expected watcher = watcher(watchId);
         assertThat(told.events()).isNotEmpty();
+        assertThat(told.encoded())
+                .as("what clients are sent")
+                .isEqualTo(WatchResponse.newBuilder()
+                        .addAllEvents(told.events())
+                        .build()
+                        .toByteArray());
         for (Event event : told.events()) {
             watcher.hear(event);
         }
