@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Configuration;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -179,9 +181,22 @@ class FirstStepsTest {
     @Test
     void whoever_waits_in_a_callback_for_another_answer_is_told_so_at_once() throws Exception {
         RaftGroup<Long> alone = start(1, 1, Membership.at(addresses[0]));
+        // Chained before there is an answer: what is chained behind one runs on the thread of the test.
+        CompletableFuture<Long> first = new CompletableFuture<>();
+        CompletionStage<Long> second = first.thenApply(
+                sum -> alone.propose(one()).toCompletableFuture().join());
 
-        CompletionStage<Long> second = alone.propose(one())
-                .thenApply(first -> alone.propose(one()).toCompletableFuture().join());
+        alone.propose(alone.newProposal(one()), new RaftGroup.ProposalCallback<Long>() {
+            @Override
+            public void onApplied(long index, Long sum) {
+                first.complete(sum);
+            }
+
+            @Override
+            public void onFailed(RaftException failure) {
+                first.completeExceptionally(failure);
+            }
+        });
 
         assertThatThrownBy(() -> get(second)).hasStackTraceContaining("callback");
     }
