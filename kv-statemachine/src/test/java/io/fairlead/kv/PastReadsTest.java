@@ -34,7 +34,7 @@ class PastReadsTest {
             change(store, random, 300);
             checkPast(store);
 
-            long compacted = 100 + random.nextInt(100);
+            long compacted = random.nextLong(100, 200);
             store.compact(compacted);
             seen.headMap(compacted).clear();
             int hash = hashAtCompaction(store);

@@ -196,9 +196,7 @@ public final class ViewReader implements KeySpace {
                     boolean isLive = order <= 0 && live.modRevision() <= revision;
                     if (isLive) {
                         goOn = visitLive();
-                    } else if (order < 0 || historyKey == null
-                            ? versions.findBehind(live, revision, past)
-                            : versions.find(history, historyKey, revision, order == 0 ? live : null, past)) {
+                    } else if (findPast(history, order >= 0 ? historyKey : null, order <= 0)) {
                         goOn = visitor.visit(past);
                     }
                     if (order >= 0 && historyKey != null) {
@@ -211,6 +209,13 @@ public final class ViewReader implements KeySpace {
                     }
                 }
             }
+        }
+
+        /** Reads the version of the next key, which is live, or has a history, or both. */
+        private boolean findPast(RocksIterator history, byte @Nullable [] historyKey, boolean isLiveNow) {
+            return historyKey == null
+                    ? versions.findBehind(live, revision, past)
+                    : versions.find(history, historyKey, revision, isLiveNow ? live : null, past);
         }
 
         private boolean visitLive() {
