@@ -143,11 +143,12 @@ final class LeaseService {
         @Override
         public void next(LeaseKeepAliveRequest request) {
             long revision = replica.revision();
-            CompletionStage<Long> ttl = leases.renew(caller, request.getID());
+            // The one that is looked at must be the one that is heard: a copy of a stage may be done later than the stage.
+            CompletableFuture<Long> ttl = leases.renew(caller, request.getID()).toCompletableFuture();
             synchronized (this) {
-                underWay.add(new Renewal(request.getID(), revision, ttl.toCompletableFuture()));
+                underWay.add(new Renewal(request.getID(), revision, ttl));
             }
-            ttl.whenComplete((seconds, failure) -> answer());
+            var unused = ttl.whenComplete((seconds, failure) -> answer());
         }
 
         @Override
