@@ -143,7 +143,7 @@ final class LeaseService {
         @Override
         public void next(LeaseKeepAliveRequest request) {
             long revision = replica.revision();
-            // The one that is looked at must be the one that is heard: a copy of a stage may be done later than the stage.
+            // One future is both heard and looked at: a copy of a stage may be done later than the stage.
             CompletableFuture<Long> ttl = leases.renew(caller, request.getID()).toCompletableFuture();
             synchronized (this) {
                 underWay.add(new Renewal(request.getID(), revision, ttl));
