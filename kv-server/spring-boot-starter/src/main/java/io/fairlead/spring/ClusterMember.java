@@ -33,7 +33,7 @@ public final class ClusterMember implements AutoCloseable {
         this.end = end;
     }
 
-    /** Starts a member; returns when it serves clients. In a cluster, that is when most members are there. */
+    /** Starts a member; returns when it takes calls. In a cluster, they are answered when there is a leader. */
     static ClusterMember start(Map<String, String> options) {
         ClusterMember member = options.containsKey("initial-cluster") ? ofCluster(options) : alone(options);
         LOG.info(

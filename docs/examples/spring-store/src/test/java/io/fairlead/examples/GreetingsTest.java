@@ -11,9 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,8 +53,9 @@ class GreetingsTest {
     void what_one_instance_is_told_the_others_know_when_its_member_is_gone(@TempDir Path directory) throws Exception {
         List<Integer> ports = freePorts(6);
         String cluster = "a=%s,b=%s,c=%s".formatted(url(ports.get(3)), url(ports.get(4)), url(ports.get(5)));
-        List<CompletableFuture<ConfigurableApplicationContext>> starting = IntStream.range(0, 3)
-                .mapToObj(i -> CompletableFuture.supplyAsync(() -> start(
+        // One after the other: each sets up the logging of this JVM, which two cannot do at once.
+        List<ConfigurableApplicationContext> instances = IntStream.range(0, 3)
+                .mapToObj(i -> start(
                         "spring.jmx.enabled=false",
                         "fairlead.server.name=" + "abc".charAt(i),
                         "fairlead.server.data-dir=" + directory.resolve("" + i),
@@ -64,10 +63,8 @@ class GreetingsTest {
                         "fairlead.server.advertise-client-urls=" + url(ports.get(i)),
                         "fairlead.server.listen-peer-urls=" + url(ports.get(3 + i)),
                         "fairlead.server.initial-advertise-peer-urls=" + url(ports.get(3 + i)),
-                        "fairlead.server.initial-cluster=" + cluster), task -> new Thread(task).start()))
+                        "fairlead.server.initial-cluster=" + cluster))
                 .toList();
-        List<ConfigurableApplicationContext> instances =
-                starting.stream().map(CompletableFuture::join).toList();
         call(instances.get(0), "/greetings/de", "moin");
 
         instances.get(0).getBean(ClusterMember.class).close();
@@ -81,15 +78,16 @@ class GreetingsTest {
         return "http://127.0.0.1:" + port;
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    /** Below those that the system hands out, so that no web server of the instances gets one of them meanwhile. */
+    private static List<Integer> freePorts(int count) {
+        return IntStream.range(14_000, 15_000).filter(GreetingsTest::isFree).limit(count).boxed().toList();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
         }
-        List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 }
