@@ -29,7 +29,8 @@ final class Feed {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong handled = new AtomicLong();
     private final AtomicBoolean awake = new AtomicBoolean();
-    private volatile long maxWaitingBytes;
+    private volatile Limits limits = Limits.USUAL;
+    private volatile boolean rests;
     private long lastOnDisk;
     private volatile long caughtUpTo;
     private volatile RangeIndex index = RangeIndex.EMPTY;
@@ -40,8 +41,8 @@ final class Feed {
     }
 
     /** {@code wakeUp} sees to it that the worker takes what is there. */
-    void start(Limits limits, Runnable toWakeUp) {
-        maxWaitingBytes = limits.waitingBytes();
+    void start(Limits toKeep, Runnable toWakeUp) {
+        limits = toKeep;
         handled.accumulateAndGet(state().revision(), Math::max);
         wakeUp = toWakeUp;
     }
@@ -50,9 +51,21 @@ final class Feed {
         RangeIndex watched = index;
         boolean isForSomebody = !watched.isEmpty() && batch.last() > batch.after() && handOver(batch, watched);
         handled.lazySet(batch.last());
-        if (isForSomebody) {
+        if (isForSomebody && !canWait(batch, watched)) {
             wake();
         }
+    }
+
+    /** Asked behind the handing over: a worker whose rest has ended meanwhile finds the batch, or is woken for it. */
+    private boolean canWait(ChangeBatch batch, RangeIndex watched) {
+        if (!rests || lastOnDisk == batch.last() || waitingBytes.get() > limits.gatheredBytes()) {
+            return false;
+        }
+        int[] smallest = {Integer.MAX_VALUE};
+        for (Change change : batch.changes()) {
+            watched.forEach(change.key(), group -> smallest[0] = Math.min(smallest[0], group.size()));
+        }
+        return smallest[0] >= limits.crowd();
     }
 
     void restored() {
@@ -66,7 +79,7 @@ final class Feed {
     }
 
     private boolean handOver(ChangeBatch batch, RangeIndex watched) {
-        if (!batch.isComplete() || waitingBytes.get() > maxWaitingBytes) {
+        if (!batch.isComplete() || waitingBytes.get() > limits.waitingBytes()) {
             batches.add(Batch.onDisk(batch.after(), batch.last(), views.acquire()));
             lastOnDisk = batch.last();
             return true;
@@ -108,6 +121,23 @@ final class Feed {
     /** Whatever is handed over from here on wakes the worker again. */
     void awoken() {
         awake.set(false);
+    }
+
+    /**
+     * What only crowds watch wakes the worker no more, until {@link #endRest}. A message to each of them is a system call for
+     * each connection, however little it says; so changes that follow each other closely share one. Nobody else waits.
+     *
+     * @return false if it rests already
+     */
+    boolean rest() {
+        boolean begins = !rests;
+        rests = true;
+        return begins;
+    }
+
+    /** The worker is about to take what has gathered. */
+    void endRest() {
+        rests = false;
     }
 
     /** The next batch, whose view is to be released; null if there is none. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watchers that want the same: what one is told is made once for all.
  *
- * <p><b>Threads:</b> the range and the options never change and may be read by any; the rest belongs to the worker of the
+ * <p><b>Threads:</b> the range and the options never change and may be read by any, as may the size; the rest belongs to the worker of the
  * watches. One object for both, since there may be hundreds of thousands.
  */
 final class Group implements Comparable<Group> {
@@ -19,6 +19,7 @@ final class Group implements Comparable<Group> {
     private final boolean withDeletes;
     private final int maxPartBytes;
 
+    private volatile int size;
     private long since;
     private @Nullable Watcher first;
     private @Nullable Telling telling;
@@ -113,7 +114,13 @@ final class Group implements Comparable<Group> {
         return first == null;
     }
 
+    int size() {
+        return size;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     void add(Watcher watcher) {
+        size++;
         Watcher next = first;
         watcher.next = next;
         if (next != null) {
@@ -122,7 +129,9 @@ final class Group implements Comparable<Group> {
         first = watcher;
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     void remove(Watcher watcher) {
+        size--;
         Watcher previous = watcher.previous;
         Watcher next = watcher.next;
         if (previous == null) {

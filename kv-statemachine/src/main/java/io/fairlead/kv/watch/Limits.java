@@ -15,6 +15,16 @@ record Limits(int revisions, long bytes) {
         return 10 * revisions;
     }
 
+    /** So many who watch the same are a crowd, which is told less often: see {@link Feed#rest}. */
+    int crowd() {
+        return Math.min(16, revisions);
+    }
+
+    /** What only crowds wait for is told at once when it is so much. */
+    long gatheredBytes() {
+        return Math.min(bytes, 16 << 10);
+    }
+
     /** No more revisions are added to a message of this size. */
     long messageBytes() {
         return bytes / 4;

@@ -17,6 +17,9 @@ import java.util.function.Consumer;
  * <p><b>Threads:</b> the worker of the watches.
  */
 final class WatchLoop {
+    /** How long changes gather when a crowd was told; the first one after a pause does not wait. */
+    static final long REST_NANOS = 10_000_000;
+
     private static final int FEW = 8;
     private final Worker worker;
     private final Feed feed;
@@ -122,6 +125,9 @@ final class WatchLoop {
         for (Group group : concerned) {
             Telling telling = group.telling();
             group.setTelling(null);
+            if (group.size() >= limits.crowd() && feed.rest()) {
+                worker.schedule(REST_NANOS, this::endRest);
+            }
             if (telling != null) {
                 group.forEach(watcher -> {
                     if (watcher.state() == Watcher.State.LIVE) {
@@ -131,6 +137,11 @@ final class WatchLoop {
             }
         }
         concerned.clear();
+    }
+
+    private void endRest() {
+        feed.endRest();
+        tellNews();
     }
 
     /** Nobody needs the views any more that came with what was taken. */

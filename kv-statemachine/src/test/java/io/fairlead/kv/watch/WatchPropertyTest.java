@@ -250,7 +250,7 @@ class WatchPropertyTest {
             for (int i = 0; i < STREAMS; i++) {
                 resume(i);
             }
-            workers.settle();
+            workers.pass(WatchLoop.REST_NANOS);
             watches.forEach(watch -> watch.checkComplete(history.revision()));
         }
 

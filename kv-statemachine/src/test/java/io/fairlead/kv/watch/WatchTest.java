@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Watchers, each rule by itself. */
 class WatchTest {
     private static final long PROGRESS_NANOS = WatchedStore.PROGRESS.toNanos();
+    private static final int CROWD = Limits.USUAL.crowd();
 
     @TempDir
     Path directory;
@@ -63,6 +64,56 @@ class WatchTest {
         store.delete("a");
 
         assertThat(heard()).containsExactly("0: 5-a at 5");
+    }
+
+    @Test
+    void a_crowd_hears_of_the_first_change_at_once_and_of_those_that_follow_closely_together() {
+        gatherCrowd("a");
+
+        store.put("a", "1");
+        assertThat(heard()).hasSize(CROWD).contains("0: 2+a=1 at 2");
+        store.put("a", "2");
+        assertThat(heard()).isEmpty();
+        store.put("a", "3");
+        workers.pass(WatchLoop.REST_NANOS);
+        assertThat(heard()).hasSize(CROWD).contains("0: 3+a=2 4+a=3 at 4");
+
+        workers.pass(WatchLoop.REST_NANOS);
+        store.put("a", "4");
+        assertThat(heard()).hasSize(CROWD).contains("0: 5+a=4 at 5");
+    }
+
+    @Test
+    void nobody_waits_because_a_crowd_does() {
+        gatherCrowd("a");
+        RecordedWatch alone = new RecordedWatch();
+        store.open(alone).create(WatchSpec.of(key("lock"), 0));
+        store.put("a", "1");
+        workers.settle();
+
+        store.put("lock", "free");
+        workers.settle();
+
+        assertThat(alone.heard()).endsWith("0: 3+lock=free at 3");
+    }
+
+    @Test
+    void progress_does_not_overtake_what_has_gathered_for_a_crowd() {
+        gatherCrowd("a");
+        store.put("a", "1");
+        assertThat(heard()).hasSize(CROWD);
+        store.put("a", "2");
+
+        stream.requestProgress();
+
+        assertThat(heard()).hasSize(CROWD + 1).endsWith("progress -1 at 3");
+    }
+
+    private void gatherCrowd(String key) {
+        for (int i = 0; i < CROWD; i++) {
+            stream.create(WatchSpec.of(key(key), 0));
+        }
+        assertThat(heard()).hasSize(CROWD);
     }
 
     @Test
