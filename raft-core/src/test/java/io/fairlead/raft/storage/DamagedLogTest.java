@@ -212,6 +212,7 @@ class DamagedLogTest {
 
         write(whole, state(1, 0, 5));
         Damage damage = damage();
+        assertThat(damage.file()).isEqualTo(FIRST);
         assertThat(damage.firstIndex()).isEqualTo(4);
         assertThat(damage.lastIndex()).isEqualTo(5);
         assertThat(damage.openEnded()).isTrue();
@@ -353,6 +354,7 @@ class DamagedLogTest {
         write(other, entries(entry(1, 1, 10)));
         write(other, state(1, 1, 0));
         int third = write(other, entries(entry(1, 2, 10)));
+        write(other, entries(entry(1, 3, 10)));
         byte[] mixed = disk.bytes(FIRST);
         disk.wipe();
         write(open(), entries(entry(1, 1, 10 + Batch.encodedLength(state(1, 1, 0)))));
@@ -423,5 +425,83 @@ class DamagedLogTest {
         disk.failOnce("read " + SECOND);
         assertThatIOException().isThrownBy(this::open);
         assertThat(disk.open()).isEmpty();
+    }
+
+    @Test
+    void entries_that_were_cut_off_before_the_damage_are_not_missed() throws IOException {
+        SegmentedLog log = open();
+        append(log, 1, 8);
+        write(log, new Write(null, 3, List.of(entry(2, 3, 10)), null));
+        int lost = write(log, entries(entry(2, 4, 10)));
+        write(log, entries(entry(2, 5, 10)));
+        disk.flipBit(SECOND, lost + Batch.HEADER_BYTES);
+
+        assertThat(damage().firstIndex()).isEqualTo(4);
+        assertThat(damage().lastIndex()).as("though the file began behind 6").isEqualTo(5);
+    }
+
+    @Test
+    void a_full_file_that_has_lost_only_its_footer_is_no_damage_but_worth_a_warning() throws IOException {
+        append(open(), 1, 20);
+        disk.put(SECOND, Arrays.copyOf(disk.bytes(SECOND), 4090));
+        assertThat(Warnings.during(this::reopen)).contains(SECOND).doesNotContain(FIRST);
+        assertThat(reopen().damage()).isNull();
+        assertThat(reopen().last().index()).isEqualTo(20);
+    }
+
+    @Test
+    void a_repair_deletes_what_never_was_a_segment_and_keeps_what_an_earlier_one_put_aside() throws IOException {
+        SegmentedLog log = open();
+        append(log, 1, 3);
+        log.prepareNextSegment();
+        disk.put("log/0000000000000002.log.new", new byte[10]);
+        disk.put("log/0000000000000003.log.damaged", new byte[10]);
+        disk.flipBit(FIRST, 20);
+
+        open().beginRepair();
+
+        assertThat(disk.list("log"))
+                .containsExactly(
+                        "0000000000000001.log.damaged",
+                        "0000000000000003.log.damaged",
+                        "0000000000000004.log",
+                        "damage");
+    }
+
+    @Test
+    void a_vote_that_cannot_be_read_leaves_no_doubt_where_the_entries_end() throws IOException {
+        SegmentedLog log = open();
+        write(log, entries(entry(1, 1, 10)));
+        int vote = write(log, state(2, 3, 0));
+        log.close();
+        disk.flipBit(FIRST, vote + Batch.HEADER_BYTES);
+
+        assertThat(damage().hardStateInDoubt()).isTrue();
+        assertThat(damage().openEnded()).isFalse();
+    }
+
+    @Test
+    void a_batch_whose_number_was_seen_before_tells_nothing_of_the_vote() throws IOException {
+        SegmentedLog other = open();
+        write(other, entries(entry(1, 1, 10 + Batch.encodedLength(state(1, 1, 0)))));
+        int stale = write(other, state(9, 3, 0));
+        byte[] mixed = disk.bytes(FIRST);
+        disk.wipe();
+        SegmentedLog log = open();
+        write(log, entries(entry(1, 1, 10)));
+        write(log, state(1, 1, 0));
+        System.arraycopy(disk.bytes(FIRST), 0, mixed, 0, stale);
+        disk.put(FIRST, mixed);
+
+        assertThat(damage().what()).contains("batch 2 behind batch 2");
+        assertThat(reopen().hardState()).isEqualTo(new HardState(1, 1, 0));
+    }
+
+    @Test
+    void a_description_that_is_too_long_for_the_note_of_damage_loses_only_its_end() throws IOException {
+        String words = "x".repeat(200_000);
+        disk.createDirectories("log");
+        new DamageNote(new Damage("file", 9, 3, 30, false, false, words), HardState.INITIAL).write(disk, "log");
+        assertThat(damage()).isEqualTo(new Damage("file", 9, 3, 30, false, false, words.substring(0, 0xFFFF)));
     }
 }

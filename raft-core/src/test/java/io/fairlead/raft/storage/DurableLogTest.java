@@ -3,6 +3,7 @@ package io.fairlead.raft.storage;
 import static io.fairlead.raft.storage.Writes.append;
 import static io.fairlead.raft.storage.Writes.entries;
 import static io.fairlead.raft.storage.Writes.entry;
+import static io.fairlead.raft.storage.Writes.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -398,5 +399,105 @@ class DurableLogTest {
         });
         log.prepareNextSegment();
         assertThat(new LogInspector(disk, "log").verify().closed()).isTrue();
+    }
+
+    @Test
+    void the_newest_entry_is_in_memory_however_many_files_of_votes_follow_it() throws IOException {
+        SegmentedLog log = open();
+        append(log, 1, 3);
+        for (int term = 1; term <= 200; term++) {
+            log.append(state(term, 1, 0));
+        }
+        log.close();
+        LogSettings forOne = new LogSettings(4096, 1, 1, 1, 2, 7);
+
+        assertThat(SegmentedLog.open(disk, "log", forOne).recovered().tail())
+                .extracting(Entry::index)
+                .containsExactly(3L);
+    }
+
+    @Test
+    void a_compaction_does_not_bring_back_what_a_snapshot_has_replaced() throws IOException {
+        SegmentedLog log = open();
+        append(log, 1, 20);
+        log.append(new Write(new EntryId(2, 100), 0, List.of(), null));
+        log.sync();
+        log.compact(101);
+        assertThat(log.firstIndex()).isEqualTo(101);
+    }
+
+    @Test
+    void a_compaction_that_has_nothing_to_give_up_changes_nothing() throws IOException {
+        SegmentedLog log = open();
+        append(log, 1, 20);
+        log.compact(14);
+        disk.operations();
+        log.compact(5);
+        assertThat(log.firstIndex()).isEqualTo(13);
+        assertThat(disk.operations()).isEmpty();
+
+        log.append(new Write(new EntryId(1, 4), 0, List.of(entry(1, 5, 10)), null));
+        log.sync();
+        log.compact(5);
+        assertThat(log.firstIndex()).as("behind an older snapshot").isEqualTo(5);
+    }
+
+    @Test
+    void what_is_in_a_full_file_is_durable_and_can_be_read_without_a_sync() throws IOException {
+        SegmentedLog log = open();
+        for (int index = 1; index <= 7; index++) {
+            log.append(entries(entry(1, index, 500)));
+        }
+        assertThat(log.read(1, 8, 1 << 20)).hasSize(6);
+        disk.losePower();
+        assertThat(open().recovered().last().index()).isEqualTo(6);
+    }
+
+    /** A disk that is full refuses the file, and not the end of one that holds acknowledged entries. */
+    @Test
+    void the_file_of_a_large_write_has_room_for_its_footer_from_the_start() throws IOException {
+        String file = "log/0000000000000002.log";
+        SegmentedLog log = open();
+        log.append(entries(entry(1, 1, 70_000), entry(1, 2, 70_000), entry(1, 3, 10)));
+        int size = disk.bytes(file).length;
+        append(log, 4, 4);
+        assertThat(disk.bytes(file)).hasSize(size);
+        assertThat(new LogInspector(disk, "log").verify().brokenFooters()).isEmpty();
+    }
+
+    @Test
+    void the_newest_file_has_the_size_that_was_set_in_the_next_life_too() throws IOException {
+        append(open(), 1, 3);
+        open().close();
+        assertThat(disk.bytes("log/0000000000000001.log")).hasSize(4096);
+    }
+
+    @Test
+    void of_a_large_file_the_next_life_takes_what_was_written_and_a_little_room() throws IOException {
+        LogSettings settings = new LogSettings(2 << 20, 1 << 20, 1, 1, 2, 7);
+        SegmentedLog killed = SegmentedLog.open(disk, "log", settings);
+        killed.prepareNextSegment();
+        killed.append(entries(entry(1, 1, 1_100_000)));
+        killed.sync();
+
+        SegmentedLog log = SegmentedLog.open(disk, "log", settings);
+
+        assertThat(log.read(1, 2, 1)).hasSize(1);
+        assertThat(disk.bytes("log/0000000000000002.log"))
+                .hasSize((int) log.newest().used() + (64 << 10));
+    }
+
+    @Test
+    void a_spare_file_is_not_made_of_what_a_failed_compaction_left() throws IOException {
+        SegmentedLog log = open();
+        log.append(entries(entry(1, 1, 10_000)));
+        log.compact(1); // The first file, which is empty, becomes the spare one and is used next.
+        append(log, 2, 8);
+        disk.failOnce("open log/spare");
+        assertThatIOException().isThrownBy(() -> log.compact(2));
+
+        log.prepareNextSegment();
+
+        assertThat(disk.bytes("log/spare")).isEqualTo(new byte[4096]);
     }
 }

@@ -176,4 +176,34 @@ class FetchedSnapshotTest {
             assertThat(disk.list("snapshots")).containsExactly("0000000000000002.part");
         }
     }
+
+    @Test
+    void a_fetch_that_had_to_begin_again_goes_on_where_it_ended_too() throws IOException {
+        fetchUntilClosed(1000);
+        disk.flipBit(PART, 0);
+        fetchUntilClosed(500);
+        assertThat(left()).isEqualTo(500);
+    }
+
+    @Test
+    void what_a_killed_process_fetched_last_does_not_spoil_what_was_noted_before() throws IOException {
+        fetchUntilClosed(PIECE + 5);
+        fetch(open().receive(meta(1)), PIECE + 500);
+        assertThat(left()).isEqualTo(PIECE + 5);
+    }
+
+    @Test
+    void a_fetch_that_brought_nothing_leaves_no_note() throws IOException {
+        fetchUntilClosed(0);
+        assertThat(disk.exists(NOTE)).isFalse();
+    }
+
+    @Test
+    void a_snapshot_of_another_length_is_thrown_away_though_its_checksum_is_right() throws IOException {
+        int ofNothing = (int) new CRC32C().getValue();
+        SnapshotMeta meta = new SnapshotMeta(1, new EntryId(3, 12), Configuration.empty(), 0, 10, ofNothing);
+        try (Incoming incoming = open().receive(meta)) {
+            assertThatIOException().isThrownBy(incoming::publish).withMessageContaining("0 of 10 bytes");
+        }
+    }
 }

@@ -32,6 +32,7 @@ final class ForgetfulDisk implements Disk {
     private final List<String> operations = new ArrayList<>();
     private Fault fault = operation -> {};
     private int readsAtMost = Integer.MAX_VALUE;
+    private boolean readsNothing;
 
     private static final class Content {
         private byte[] bytes = new byte[0];
@@ -75,6 +76,11 @@ final class ForgetfulDisk implements Disk {
     /** Reads return so many bytes at a time, as a disk may. */
     void readsAtMost(int bytes) {
         readsAtMost = bytes;
+    }
+
+    /** The next read returns no byte, though the file goes on. */
+    void readsNothingOnce() {
+        readsNothing = true;
     }
 
     /** What was changed and synced since the last call, in order. */
@@ -160,7 +166,8 @@ final class ForgetfulDisk implements Disk {
             if (position >= content.bytes.length) {
                 return -1;
             }
-            int wanted = Math.min(target.remaining(), readsAtMost);
+            int wanted = readsNothing ? 0 : Math.min(target.remaining(), readsAtMost);
+            readsNothing = false;
             int count = (int) Math.min(wanted, content.bytes.length - position);
             target.put(content.bytes, (int) position, count);
             return count;

@@ -91,6 +91,7 @@ class LogInspectorTest {
                 .isEqualTo(new Verdict(
                         EntryId.ZERO, new EntryId(1, 8), new HardState(1, 2, 0), 2, 9, true, List.of(), null));
         assertThat(inspector.recovered().last()).isEqualTo(new EntryId(1, 8));
+        assertThat(inspector.recovered().tail()).as("no entries are kept").isEmpty();
         assertThat(disk.open()).isEmpty();
     }
 
@@ -158,5 +159,38 @@ class LogInspectorTest {
                 .isEqualTo(new Verdict(EntryId.ZERO, EntryId.ZERO, HardState.INITIAL, 0, 0, false, List.of(), null));
         open().append(entries(entry(1, 1, 10)));
         assertThat(inspector.verify().last()).isEqualTo(new EntryId(1, 1));
+    }
+
+    @Test
+    void a_file_that_is_given_up_while_the_files_are_listed_is_left_out() throws IOException {
+        append(open(), 1, 14);
+        disk.before(operation -> {
+            if (operation.equals("open " + FIRST)) {
+                disk.delete(SECOND);
+            }
+        });
+        assertThat(inspector.segments())
+                .extracting(SegmentInfo::path)
+                .containsExactly(FIRST, "log/0000000000000003.log");
+    }
+
+    @Test
+    void other_files_in_the_directory_are_no_segments() throws IOException {
+        open().prepareNextSegment();
+        disk.put(SECOND + ".damaged", new byte[10]);
+        assertThat(inspector.segments()).extracting(SegmentInfo::path).containsExactly(FIRST);
+    }
+
+    @Test
+    void a_log_that_was_found_whole_is_not_looked_at_again() throws IOException {
+        append(open(), 1, 20);
+        int[] openings = {0};
+        disk.before(operation -> {
+            if (operation.equals("open " + SECOND)) {
+                openings[0]++;
+            }
+        });
+        assertThat(inspector.verify().damage()).isNull();
+        assertThat(openings[0]).isEqualTo(1);
     }
 }

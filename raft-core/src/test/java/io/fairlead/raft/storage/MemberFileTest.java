@@ -131,7 +131,33 @@ class MemberFileTest {
                 .withMessageContaining("has format 3, this version reads format 2");
         member.write(ByteBuffer.allocate(46).putInt(0, 2));
         assertThatIOException().isThrownBy(() -> MemberFile.read(disk)).withMessageContaining("format 2");
+        member.write(ByteBuffer.allocate(4).putInt(0, 3));
+        assertThatIOException().isThrownBy(() -> MemberFile.read(disk)).withMessageContaining("has format 3");
         member.write(ByteBuffer.allocate(3));
         assertThatIOException().isThrownBy(() -> MemberFile.read(disk)).withMessageContaining("has format 0");
+    }
+
+    @Test
+    void a_file_of_sixteen_mebibytes_is_the_largest_that_is_read() throws IOException {
+        file.write(ByteBuffer.allocate((16 << 20) - 8));
+        assertThat(file.read()).isPresent();
+    }
+
+    @Test
+    void a_file_that_is_cut_while_it_is_read_is_damaged() throws IOException {
+        file.write(body(1, 2, 3));
+        disk.before(operation -> {
+            if (operation.startsWith("read ")) {
+                disk.put("some/thing", new byte[2]);
+            }
+        });
+        assertThatDamaged("its checksum is wrong");
+    }
+
+    /** Its directory may not be there either, and could not be synced. */
+    @Test
+    void deleting_what_was_never_written_does_nothing() throws IOException {
+        file.delete();
+        assertThat(disk.operations()).isEmpty();
     }
 }

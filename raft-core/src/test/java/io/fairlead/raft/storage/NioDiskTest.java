@@ -9,13 +9,19 @@ import io.fairlead.raft.spi.DiskFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disk seam on the real file system. */
@@ -110,5 +116,39 @@ class NioDiskTest {
             assertThat(answer.readLine()).isEqualTo("refused");
         }
         lock.close();
+    }
+
+    /** No test can see a sync reach the disk; but an interrupted thread can make none, and must be told so. */
+    @Test
+    void a_sync_that_was_not_carried_out_does_not_pass_for_done() throws IOException {
+        NioDisk disk = new NioDisk(directory);
+        try (DiskFile file = disk.open("file", true)) {
+            Thread.currentThread().interrupt();
+            assertThatExceptionOfType(ClosedByInterruptException.class).isThrownBy(file::sync);
+            assertThatExceptionOfType(ClosedByInterruptException.class).isThrownBy(() -> disk.syncDirectory(""));
+        } finally {
+            Thread.interrupted();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_lock_that_is_refused_leaves_no_file_open() throws IOException {
+        Path file = directory.toRealPath().resolve("LOCK");
+        try (FileChannel other = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
+            assertThat(other.tryLock()).isNotNull();
+            assertThatIOException().isThrownBy(() -> new NioDisk(directory).lock("LOCK"));
+        }
+        try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+            assertThat(open.filter(descriptor -> leadsTo(descriptor, file))).isEmpty();
+        }
+    }
+
+    private static boolean leadsTo(Path link, Path file) {
+        try {
+            return Files.readSymbolicLink(link).equals(file);
+        } catch (IOException e) {
+            return false; // Closed meanwhile.
+        }
     }
 }

@@ -108,4 +108,27 @@ class RecoveredLogTest {
         assertThat(found.terms()).containsExactly(new EntryId(4, 3));
         assertThat(found.configurations()).containsExactly(new ConfigurationEntry(new EntryId(4, 3), voter(8)));
     }
+
+    @Test
+    void a_snapshot_drops_all_entries_though_a_truncation_comes_with_it() throws IOException {
+        log.append(entries(entry(1, 1, 10), entry(1, 2, 10)));
+        log.append(new Write(new EntryId(3, 10), 11, List.of(entry(4, 11, 10)), null));
+        log.sync();
+        assertThat(log.read(1, 3, 1 << 20)).isEmpty();
+        assertThat(reopen().tail()).extracting(Entry::id).containsExactly(new EntryId(4, 11));
+    }
+
+    @Test
+    void a_configuration_that_was_cut_off_is_gone_though_the_log_begins_behind_the_cut() throws IOException {
+        log.append(entries(entry(1, 1, 1), entry(1, 2, 3000)));
+        log.append(entries(configuration(1, 3, 7), entry(1, 4, 3000)));
+        log.append(new Write(null, 2, List.of(entry(2, 2, 1)), null));
+        log.append(entries(entry(2, 3, 3000)));
+        log.sync();
+        disk.delete("log/0000000000000001.log");
+
+        Recovered found = reopen();
+        assertThat(found.beforeFirst()).isEqualTo(new EntryId(2, 2));
+        assertThat(found.configurations()).isEmpty();
+    }
 }

@@ -5,11 +5,14 @@ import static io.fairlead.raft.storage.Writes.entry;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.spi.DiskFile;
 import io.fairlead.raft.spi.LogStore.Write;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /** What stands behind a place that cannot be read is found wherever it is, and nothing else. */
@@ -18,6 +21,11 @@ class SegmentScannerTest {
     private static final int WINDOW = 1 << 20;
     private static final Write WRITE = entries(entry(3, 9, 20));
     private static final int LENGTH = Batch.encodedLength(WRITE);
+    private static final int BODY_BYTES = 4;
+    private static final int FLAGS = 24;
+    private static final int BODY_CHECKSUM = 28;
+    private static final int HEADER_CHECKSUM = 32;
+    private static final int HAS_HARD_STATE = 4;
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
 
@@ -90,5 +98,72 @@ class SegmentScannerTest {
             assertThat(scanner.hasContentFrom(at + 1)).as("behind %d", at).isFalse();
             assertThat(scanner.position()).as("stays").isEqualTo(3);
         }
+    }
+
+    @Test
+    void a_batch_that_is_larger_than_what_is_read_at_once_is_found() throws IOException {
+        SegmentScanner scanner = new SegmentScanner(file(encode(entries(entry(3, 9, WINDOW)))), SALT, 0);
+        assertThat(requireNonNull(scanner.next()).write().entries()).hasSize(1).allMatch(Entry::isIntact);
+    }
+
+    @Test
+    void what_was_passed_over_long_ago_can_be_looked_at_again() throws IOException {
+        byte[] bytes = new byte[2 * WINDOW + 100];
+        bytes[10] = 1;
+        SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
+        assertThat(scanner.seekHeader()).isFalse();
+        assertThat(scanner.hasContentFrom(10)).isTrue();
+        assertThat(scanner.hasContentFrom(11)).isFalse();
+    }
+
+    @Test
+    void a_batch_that_is_cut_under_the_readers_eyes_is_none() throws IOException {
+        byte[] bytes = encode(WRITE);
+        for (int left = 0; left < LENGTH; left++) {
+            SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
+            disk.put("file", Arrays.copyOf(bytes, left));
+            assertThat(scanner.next()).as("%d bytes left", left).isNull();
+        }
+    }
+
+    @Test
+    void right_checksums_do_not_make_a_batch_of_what_is_none() throws IOException {
+        assertThat(sealed(batch -> {}).next()).as("unchanged").isNotNull();
+        assertThat(sealed(batch -> batch.putInt(0, 42)).header())
+                .as("of another kind")
+                .isNull();
+        assertThat(sealed(batch -> batch.putInt(BODY_BYTES, -Batch.HEADER_BYTES))
+                        .header())
+                .as("of a negative length")
+                .isNull();
+        assertThat(sealed(batch -> batch.putInt(BODY_BYTES, 0).putInt(FLAGS, HAS_HARD_STATE))
+                        .next())
+                .as("without room for the vote that it announces")
+                .isNull();
+        assertThat(sealed(batch -> batch.putInt(BODY_BYTES, LENGTH - Batch.HEADER_BYTES - 1))
+                        .next())
+                .as("that ends before its entry does")
+                .isNull();
+    }
+
+    private static byte[] encode(Write write) {
+        ByteBuffer encoded = ByteBuffer.allocate(Batch.encodedLength(write));
+        Batch.encode(write, false, 5, 4, SALT, 0, encoded);
+        return encoded.array();
+    }
+
+    /** A file with a batch that was changed, and then given the checksums that belong to it. */
+    private SegmentScanner sealed(Consumer<ByteBuffer> change) throws IOException {
+        ByteBuffer batch = ByteBuffer.wrap(Arrays.copyOf(encode(WRITE), 1000));
+        change.accept(batch);
+        batch.putInt(BODY_CHECKSUM, checksum(batch.slice(Batch.HEADER_BYTES, Math.max(0, batch.getInt(BODY_BYTES)))));
+        batch.putInt(HEADER_CHECKSUM, checksum(batch.slice(0, HEADER_CHECKSUM)) ^ SALT);
+        return new SegmentScanner(file(batch.array()), SALT, 0);
+    }
+
+    private static int checksum(ByteBuffer bytes) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes);
+        return (int) checksum.getValue();
     }
 }

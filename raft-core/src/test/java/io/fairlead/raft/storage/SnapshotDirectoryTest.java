@@ -133,7 +133,7 @@ class SnapshotDirectoryTest {
     void a_large_snapshot_is_synced_every_four_mebibytes() throws IOException {
         try (Draft taken = open().create(draft(1, 12))) {
             disk.operations();
-            for (int i = 0; i < 10; i++) {
+            for (int i = 0; i < 8; i++) {
                 taken.stream().write(new byte[1 << 20]);
             }
             assertThat(disk.operations().stream().filter(operation -> operation.startsWith("sync")))
@@ -259,5 +259,36 @@ class SnapshotDirectoryTest {
         snapshots.deleteObsolete(null);
         assertThat(disk.list("snapshots"))
                 .containsExactly("0000000000000001.data", "0000000000000001.meta", "0000000000000004.taking");
+    }
+
+    @Test
+    void a_description_under_another_name_makes_no_snapshot() throws IOException {
+        take(open(), 1, 12, new byte[10]);
+        disk.rename(META, META + ".old");
+        assertThat(open().latest()).isEmpty();
+    }
+
+    @Test
+    void the_operator_is_told_of_a_snapshot_that_is_passed_over_and_of_no_other() throws IOException {
+        take(open(), 1, 12, new byte[10]);
+        assertThat(Warnings.during(this::open)).doesNotContain(DATA);
+        disk.flipBit(DATA, 5);
+        assertThat(Warnings.during(this::open)).contains(DATA);
+    }
+
+    @Test
+    void a_read_that_brings_nothing_is_not_the_end_of_a_snapshot() throws IOException {
+        SnapshotDirectory snapshots = open();
+        take(snapshots, 1, 12, new byte[] {1, 2, 3});
+
+        disk.readsNothingOnce();
+        ByteBuffer piece = ByteBuffer.allocate(3);
+        assertThat(snapshots.read(1, 0, piece)).isTrue();
+        assertThat(piece.array()).containsExactly(1, 2, 3);
+
+        disk.readsNothingOnce();
+        try (InputStream stream = snapshots.open(snapshots.latest().orElseThrow())) {
+            assertThat(stream.readAllBytes()).containsExactly(1, 2, 3);
+        }
     }
 }

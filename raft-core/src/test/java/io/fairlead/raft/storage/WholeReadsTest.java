@@ -19,6 +19,8 @@ class WholeReadsTest {
             assertThat(read(file, 1, 5)).containsExactly(1, 2, 3, 4, 5);
             assertThat(read(file, 4, 9)).containsExactly(4, 5, 6, 7);
             assertThat(read(file, 8, 9)).isEmpty();
+            disk.readsNothingOnce();
+            assertThat(read(file, 1, 2)).containsExactly(1, 2);
         }
     }
 

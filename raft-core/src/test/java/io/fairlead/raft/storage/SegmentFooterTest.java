@@ -1,0 +1,82 @@
+package io.fairlead.raft.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.spi.DiskFile;
+import io.fairlead.raft.storage.SegmentFooter.Summary;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The end of a full segment is read as it was written, or not at all. */
+class SegmentFooterTest {
+    private static final int SALT = 1234;
+    private static final int START = SegmentHeader.BYTES;
+    private static final int SIZE = START + SegmentFooter.TRAILER_BYTES;
+
+    private final ForgetfulDisk disk = new ForgetfulDisk();
+
+    /** The smallest file that has a footer: no entry, and no room to spare. */
+    private static byte[] smallest() {
+        SegmentFooter footer = new SegmentFooter(5, new EntryId(6, 7), START, SegmentIndex.EMPTY);
+        byte[] bytes = new byte[SIZE];
+        footer.encode(SALT).get(bytes, START, footer.bytes());
+        return bytes;
+    }
+
+    private @Nullable Summary read(byte[] bytes) throws IOException {
+        disk.put("file", bytes);
+        try (DiskFile file = disk.open("file", false)) {
+            return SegmentFooter.read(file, SALT);
+        }
+    }
+
+    @Test
+    void a_segment_without_entries_has_one_too() throws IOException {
+        assertThat(read(smallest())).isEqualTo(new Summary(5, new EntryId(6, 7), 1, 0, START, 0));
+    }
+
+    @Test
+    void with_a_wrong_bit_or_cut_off_it_is_none() throws IOException {
+        for (int bit = START * 8; bit < SIZE * 8; bit++) {
+            byte[] bytes = smallest();
+            bytes[bit / 8] ^= (byte) (1 << (bit % 8));
+            assertThat(read(bytes)).as("bit %d", bit).isNull();
+        }
+        ByteBuffer negative = ByteBuffer.wrap(smallest());
+        negative.putInt(SIZE - 8, -5);
+        assertThat(read(negative.array())).as("fewer than no marks").isNull();
+        for (int length = 0; length < SIZE; length++) {
+            assertThat(read(Arrays.copyOf(smallest(), length)))
+                    .as("%d bytes", length)
+                    .isNull();
+        }
+    }
+
+    @Test
+    void cut_off_under_the_readers_eyes_it_is_none() throws IOException {
+        for (int reads = 0; reads < 2; reads++) {
+            int[] left = {reads};
+            disk.before(operation -> {
+                if (operation.startsWith("read ") && left[0]-- == 0) {
+                    disk.put("file", Arrays.copyOf(smallest(), START + 10));
+                }
+            });
+            assertThat(read(smallest())).as("after %d reads", reads).isNull();
+        }
+    }
+
+    @Test
+    void the_end_of_another_kind_of_file_is_none() throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(smallest());
+        bytes.putLong(START, 42);
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.array(), START, SIZE - START - 4);
+        bytes.putInt(SIZE - 4, (int) checksum.getValue() ^ SALT);
+        assertThat(read(bytes.array())).isNull();
+    }
+}
