@@ -4,10 +4,13 @@ import static io.fairlead.kv.TestStore.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.apply.LeaseExecutor;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.DeleteRangeResponse;
+import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,6 +202,46 @@ class LargeCommandsTest {
                 each.put("k7", "new");
             }
             assertThat(store.store().hash()).isEqualTo(other.store().hash());
+        }
+    }
+
+    @Test
+    void a_revocation_that_a_crash_has_cut_short_is_made_again_in_one_revision() {
+        long before;
+        try (TestStore store = new TestStore(directory, smallOptions())) {
+            store.apply(
+                    KvCommand.Kind.LEASE_GRANT,
+                    LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());
+            store.applyAll(IntStream.range(0, KEYS)
+                    .mapToObj(i -> PutRequest.newBuilder()
+                            .setKey(bytes("k" + i))
+                            .setLease(7)
+                            .build())
+                    .map(put -> store.command(KvCommand.Kind.PUT, put))
+                    .toList());
+            before = store.store().currentRevision();
+        }
+        KvDatabase db = KvDatabase.open(Directories.open(directory).current(), smallOptions());
+        StoreWriter uncommitted = new StoreWriter(db, smallOptions());
+        assertThat(new LeaseExecutor(uncommitted, () -> {}).revoke(7).revision())
+                .isEqualTo(before + 1);
+        db.flush(true);
+        uncommitted.committed().release();
+        db.release();
+
+        try (TestStore store = new TestStore(directory, smallOptions())) {
+            RangeRequest.Builder all = RangeRequest.newBuilder()
+                    .setKey(bytes("k"))
+                    .setRangeEnd(bytes("l"))
+                    .setCountOnly(true);
+            assertThat(store.range(all).getCount()).isEqualTo(KEYS);
+
+            KvResult again = store.apply(
+                    KvCommand.Kind.LEASE_REVOKE,
+                    LeaseRevokeRequest.newBuilder().setID(7).build());
+
+            assertThat(again.revision()).isEqualTo(before + 1);
+            assertThat(store.range(all).getCount()).isZero();
         }
     }
 

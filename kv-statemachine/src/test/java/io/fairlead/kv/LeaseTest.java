@@ -265,13 +265,15 @@ class LeaseTest {
         }
 
         @Test
-        void of_very_many_keys_takes_a_revision_for_each_thousand() {
+        void of_more_keys_than_memory_has_at_a_time_deletes_each_once_in_one_revision() {
             grant(7, 60);
-            attach(7, 2_500);
+            attach(7, 12_500);
 
             long before = store.store().currentRevision();
 
-            assertThat(revoke(7).revision()).isEqualTo(before + 3);
+            assertThat(revoke(7).revision()).isEqualTo(before + 1);
+            assertThat(changes(before + 1)).hasSize(12_500).doesNotHaveDuplicates();
+            assertThat(keys(7)).isEmpty();
             assertThat(store.range(everything()).getCount()).isZero();
             assertThat(leases()).isEmpty();
         }
@@ -302,11 +304,22 @@ class LeaseTest {
         }
 
         @Test
+        void takes_ten_thousand_keys_along_in_one_revision() {
+            grant(7, 60);
+            attach(7, 10_000);
+            long before = store.store().currentRevision();
+
+            assertThat(expire(TERM, 7L).revision()).isEqualTo(before + 1);
+
+            assertThat(store.range(everything()).getCount()).isZero();
+        }
+
+        @Test
         void leaves_the_rest_to_the_next_command_when_it_has_deleted_many_keys() {
             grant(7, 60);
             grant(8, 60);
             grant(9, 60);
-            attach(7, 2_500);
+            attach(7, 10_001);
 
             assertThat(expired(expire(TERM, 8L, 7L, 9L))).isEqualTo(1);
             assertThat(store.store().lease(7).orElseThrow().isExpired()).isTrue();
@@ -314,7 +327,7 @@ class LeaseTest {
             while (expired(expire(TERM, 7L, 9L)) == 0) {
                 commands++;
             }
-            assertThat(commands).isBetween(10, 100);
+            assertThat(commands).isBetween(50, 200);
             assertThat(leases()).isEmpty();
             assertThat(store.range(everything()).getCount()).isZero();
         }

@@ -15,15 +15,19 @@ import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.wire.ProtoWriter;
 
 /**
- * Executes what the log says of leases. A lease ends with all its keys in one revision, unless it has more than {@value
- * #MAX_KEYS} of them: then each so many take a revision of their own and are committed before the next, so that memory is
- * bounded. After a crash between them the command is applied again, to what is left, with the same result.
+ * Executes what the log says of leases. A lease ends with all its keys in one revision, with two exceptions. One that expires
+ * with more than {@value #MAX_EXPIRING_KEYS} goes in parts, since nobody has asked that all others wait for it. And a
+ * revocation takes a revision for each {@value #MAX_KEYS} nodes of ZooKeeper's tree, whose parents are changed in memory;
+ * after a crash between them the command is applied again, to what is left, with the same result.
  *
  * <p><b>Threads:</b> the applier.
  */
 public final class LeaseExecutor {
-    /** How many keys are deleted in one revision, at most. */
+    /** How many keys a revocation has in memory at a time. */
     static final int MAX_KEYS = 1_000;
+
+    /** So many keys expire in one revision, for which other writes wait some tens of milliseconds. */
+    static final int MAX_EXPIRING_KEYS = 10_000;
 
     /** What expires with more keys than that goes in small parts: between them the writes of others have their turn. */
     static final int PART_KEYS = 100;
@@ -86,7 +90,18 @@ public final class LeaseExecutor {
                 commit.run();
             }
             LeaseTable.Keys attached = leases.keys(id, MAX_KEYS, MAX_KEY_BYTES);
+            if (attached.isAll()) {
+                keys.beginWrite();
+            } else {
+                commit.run(); // A large write must not take half of earlier commands into the database.
+                keys.beginLargeWrite();
+            }
+            while (!attached.isAll() && !TreeExecutor.hasNodes(attached.keys())) {
+                delete(id, attached);
+                attached = leases.keys(id, MAX_KEYS, MAX_KEY_BYTES);
+            }
             delete(id, attached);
+            keys.endWrite();
             isEmpty = attached.isAll();
         }
         leases.remove(id);
@@ -115,7 +130,9 @@ public final class LeaseExecutor {
             Lease lease = leases.find(request.getIDs(i));
             if (lease != null) {
                 LeaseTable.Keys attached = expiring(lease);
+                keys.beginWrite();
                 delete(lease.id(), attached);
+                keys.endWrite();
                 deleted += attached.keys().size();
                 if (!attached.isAll()) {
                     leases.put(lease.withCheckpoint(-1));
@@ -132,7 +149,7 @@ public final class LeaseExecutor {
 
     private LeaseTable.Keys expiring(Lease lease) {
         if (!lease.isExpired()) {
-            LeaseTable.Keys all = leases.keys(lease.id(), MAX_KEYS, MAX_KEY_BYTES);
+            LeaseTable.Keys all = leases.keys(lease.id(), MAX_EXPIRING_KEYS, MAX_KEY_BYTES);
             if (all.isAll()) {
                 return all;
             }
@@ -141,10 +158,8 @@ public final class LeaseExecutor {
     }
 
     private void delete(long lease, LeaseTable.Keys attached) {
-        keys.beginWrite();
         keys.deleteLive(attached.keys());
         tree.deleted(attached.keys());
-        keys.endWrite();
         if (!attached.isAll()) {
             leases.deletedUpTo(lease, attached.keys().get(attached.keys().size() - 1));
         }

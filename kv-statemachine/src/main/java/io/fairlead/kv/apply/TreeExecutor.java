@@ -117,6 +117,11 @@ public final class TreeExecutor {
         store(edit);
     }
 
+    /** Tells if {@link #deleted} has anything to do for these keys. */
+    static boolean hasNodes(List<byte[]> keys) {
+        return keys.stream().anyMatch(key -> TreePaths.pathOf(key) != null);
+    }
+
     private void store(TreeEdit edit) {
         edit.changes().forEach((name, value) -> {
             byte[] key = name.getBytes(UTF_8);

@@ -8,6 +8,7 @@ import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class LeaseTable implements Attachments {
     private final Set<Long> withChangedKeys = new HashSet<>();
     private final Map<String, Long> owned = new HashMap<>();
     private List<LeaseChange> made = new ArrayList<>();
-    /** The lease whose first keys were asked for last and not all, and the last of them. */
+    /** The lease whose first keys were asked for last and not all, and where the next ones begin. */
     private long partLease;
 
     private byte[] partEnd = NOTHING;
@@ -152,7 +153,7 @@ public final class LeaseTable implements Attachments {
     /** The first keys of a lease were deleted, up to this one: the next ones come behind. */
     public void deletedUpTo(long id, byte[] last) {
         partLease = id;
-        partEnd = last;
+        partEnd = Arrays.copyOf(last, last.length + 1); // The deletion may not be in the database yet.
     }
 
     private Keys keys(long id, byte[] from, int maxKeys, int maxBytes) {
