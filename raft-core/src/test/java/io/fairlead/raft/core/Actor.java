@@ -62,6 +62,7 @@ final class Actor implements Outbox {
     final TreeMap<Long, String> changes = new TreeMap<>();
     final List<String> roles = new ArrayList<>();
     final List<String> configurations = new ArrayList<>();
+    final List<String> repairs = new ArrayList<>();
     final List<Entry> applied = new ArrayList<>();
     /** Leaders that told it that it was removed. */
     final List<Long> removedBy = new ArrayList<>();
@@ -324,7 +325,9 @@ final class Actor implements Outbox {
     }
 
     @Override
-    public void repaired(String why) {}
+    public void repaired(String why) {
+        repairs.add(why);
+    }
 
     @Override
     public void foundersAwaited(SortedSet<Long> silent) {}

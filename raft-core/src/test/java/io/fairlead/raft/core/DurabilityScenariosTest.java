@@ -4,6 +4,7 @@ import static io.fairlead.raft.core.Given.append;
 import static io.fairlead.raft.core.Given.vote;
 import static io.fairlead.raft.core.Given.voteAnswer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
@@ -188,5 +189,12 @@ class DurabilityScenariosTest {
         scene.deliver(append(2, new EntryId(1, 1), 0, 2));
         assertThat(scene.actor(1).writing.stream().filter(PersistBatch::mustSync))
                 .hasSize(2);
+    }
+
+    @Test
+    void a_second_vote_in_a_term_stops_the_member() {
+        PersistentState state = Scene.of("1 term=2 vote=2: 1\n2: 1\n3: 1").core(1).persistent;
+
+        assertThatThrownBy(() -> state.vote(3)).isInstanceOf(InvariantViolation.class);
     }
 }

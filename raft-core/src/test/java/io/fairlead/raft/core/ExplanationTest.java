@@ -10,6 +10,8 @@ import io.fairlead.raft.message.InstallSnapshot;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.RequestVote;
 import io.fairlead.raft.message.RequestVoteReply;
+import io.fairlead.raft.message.RollCall;
+import io.fairlead.raft.message.RollCallReply;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.message.TimeoutNow;
 import java.util.List;
@@ -199,5 +201,20 @@ class ExplanationTest {
         assertThat(explain(doubtful.isolate(2).elapse(Scene.E + 2 * Scene.HEARTBEAT), 1))
                 .as("what it has lost matters when it is there again")
                 .noneMatch(line -> line.contains("has lost"));
+    }
+
+    @Test
+    void a_founder_with_leases_says_who_was_started_without() {
+        Scene scene = Scene.of("1 unproven lease:\n2 unproven:\n3 unproven:")
+                .isolate(1)
+                .restart(1);
+        long call = scene.sent(RollCall.class)
+                .get(scene.sent(RollCall.class).size() - 1)
+                .call();
+
+        scene.deliver(new RollCallReply(2, 1, call, 22, 0, true, Figure.members("1 2 3")));
+
+        assertThat(explain(scene, 1))
+                .anyMatch(line -> line.contains("2 was started without leader leases, this one with them"));
     }
 }

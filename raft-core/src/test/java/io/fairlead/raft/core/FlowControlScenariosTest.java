@@ -401,4 +401,22 @@ class FlowControlScenariosTest {
                 .hasSize(21)
                 .isSorted();
     }
+
+    @Test
+    void what_waits_for_commitment_is_counted_by_payload_however_many_entries_commit_at_once() {
+        Scene scene = Scene.of("1:\n2:\n3:", Given.limits(4096, 16, 1 << 20, 300))
+                .elect(1)
+                .elapse(Scene.HEARTBEAT);
+        scene.isolate(1)
+                .propose(1, 100)
+                .propose(1, 100)
+                .propose(1, 100)
+                .settle()
+                .acknowledge(2, 1, 3);
+
+        scene.propose(1, 201);
+        assertThat(scene.actor(1).refusedProposals).containsOnlyKeys(scene.lastSequence());
+        scene.propose(1, 200);
+        assertThat(scene.actor(1).refusedProposals).doesNotContainKey(scene.lastSequence());
+    }
 }

@@ -157,4 +157,13 @@ class ForwardedProposalsTest {
         assertThat(scene.role(1)).isEqualTo("LEADER");
         assertThat(scene.actor(1).refusedProposals).containsExactly(entry(5L, Refusal.NOT_LEADER));
     }
+
+    @Test
+    void some_hundred_restarts_of_followers_cost_no_election() {
+        Scene scene = Scene.led(3);
+        for (long life = 1; life <= 300; life++) {
+            scene.deliver(of(life, 1));
+        }
+        assertThat(scene.core(1).lastIndex()).isEqualTo(301);
+    }
 }

@@ -151,4 +151,13 @@ class LogInMemoryTest {
         log.append(entry(7, 301));
         assertThat(log.tail().entries(301, 1000)).extracting(Entry::id).containsExactly(new EntryId(7, 301));
     }
+
+    @Test
+    void a_log_that_begins_anew_behind_a_snapshot_has_no_bytes_that_wait() {
+        LogTail tail = log(10, 10, 0).tail();
+
+        tail.reset(5);
+
+        assertThat(tail.bytes(6, 5)).isZero();
+    }
 }

@@ -3,11 +3,13 @@ package io.fairlead.raft.core;
 import static io.fairlead.raft.core.Figure.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.core.Restored.ConfigurationAt;
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.ForwardProposals;
+import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Member;
@@ -18,6 +20,7 @@ import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.message.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Who is a member, and how that changes (§6, dissertation §4). */
@@ -757,5 +760,135 @@ class MembershipScenariosTest {
         assertThat(scene.core(2).configuration()).isEqualTo(members("2"));
         assertThat(scene.leader()).isEqualTo(2);
         assertThat(scene.log(2)).endsWith("|");
+    }
+
+    /** As etcd's library has them: left only when somebody says so. */
+    @Test
+    void a_joint_configuration_that_is_not_to_be_left_by_itself_stays_and_admits_no_other_change() {
+        Scene scene = Scene.of(3);
+        Configuration all = Figure.members("1 2 3");
+        Configuration joint = new Configuration(
+                all.members(),
+                new TreeSet<>(List.of(1L, 2L)),
+                all.voters(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                false,
+                false);
+        for (long id = 1; id <= 3; id++) {
+            scene.actor(id).base = new ConfigurationAt(EntryId.ZERO, joint);
+            scene.restart(id);
+        }
+        QuietScenariosTest.nodesKnowEachOther(scene);
+        assertThat(scene.elect(1).elapse(10 * Scene.E).core(1).isQuiet()).isFalse();
+
+        scene.change(1, 7, all);
+
+        assertThat(scene.core(1).configuration()).isEqualTo(joint);
+        assertThat(scene.actor(1).changes.get(7L)).contains("another membership change is under way");
+    }
+
+    @Test
+    void a_newcomer_that_is_ready_waits_for_a_slower_one_as_long_as_that_answers() {
+        Scene scene = Scene.led(3).newcomer(4).newcomer(5).drop(m -> m instanceof AppendEntries && m.to() == 5);
+        scene.change(1, 7, Figure.members("1 2 3 4 5")).elapse(20 * Scene.E);
+        assertThat(scene.actor(1).changes).isEmpty();
+
+        scene.heal().elapse(Scene.E);
+
+        assertThat(scene.actor(1).changes.get(7L)).isEqualTo("NONE: done");
+    }
+
+    @Test
+    void a_promotion_that_is_given_up_leaves_nothing_in_the_log() {
+        Scene scene = Scene.of("1:\n2:\n3:\n4 learner:").elect(1).elapse(Scene.HEARTBEAT);
+        scene.crash(4).propose(1).settle();
+
+        scene.change(1, 7, Figure.members("1 2 3 4")).elapse(12 * Scene.E);
+
+        assertThat(scene.actor(1).changes.get(7L)).contains("does not answer");
+        assertThat(scene.log(1)).isEqualTo("1 1 |");
+    }
+
+    @Test
+    void a_change_goes_on_at_once_when_the_leaders_own_disk_was_the_last_to_have_its_first_step() {
+        Scene scene = Scene.led(1).newcomer(2);
+        scene.actor(1).diskHeld = true;
+        scene.change(1, 7, Figure.members("1 2")).settle();
+
+        scene.actor(1).diskHeld = false;
+        scene.settle();
+
+        assertThat(scene.actor(1).changes.get(7L)).isEqualTo("NONE: done");
+    }
+
+    @Test
+    void configurations_are_forgotten_with_the_entries_that_brought_them() {
+        Scene scene = Scene.led(3)
+                .change(1, 7, Figure.members("1 2"))
+                .settle()
+                .propose(1)
+                .settle();
+
+        scene.actor(1).compact(3);
+
+        assertThat(scene.core(1).configurationAt(1).configuration()).isEqualTo(Figure.members("1 2"));
+    }
+
+    @Test
+    void who_knows_that_its_removal_is_committed_listens_for_a_while_and_then_wants_no_more_ticks() {
+        Scene scene = Scene.led(3)
+                .change(1, 7, Figure.members("1 2"))
+                .settle()
+                .isolate(3)
+                .forget();
+        assertThat(scene.core(3).isRemoved()).isTrue();
+        assertThat(scene.elapse(10 * Scene.E).actor(3).removedBy).hasSize(1);
+
+        assertThat(scene.sent).noneMatch(message -> message.from() == 3);
+        assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void who_restarts_behind_its_removal_does_not_stand_and_waits_some_timeouts_for_a_leader() {
+        Scene scene = Scene.led(3).change(1, 7, Figure.members("1 2")).settle().isolate(3);
+        scene.actor(3).hardState = new HardState(1, 1, 2);
+
+        scene.restart(3).forget();
+
+        assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(scene.now() + 5 * Scene.E);
+        assertThat(scene.timeout(3).sent).isEmpty();
+    }
+
+    @Test
+    void a_leader_that_has_removed_itself_says_that_this_is_committed_before_it_goes() {
+        Scene scene = Scene.led(3).drop(TimeoutNow.class::isInstance);
+
+        scene.change(1, 7, Figure.members("2 3")).settle();
+
+        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
+        assertThat(scene.log(2)).isEqualTo("1 1 |");
+    }
+
+    @Test
+    void a_leader_that_has_removed_itself_goes_though_nobody_is_fit_to_take_over() {
+        Scene scene = Scene.led(2).isolate(2).change(1, 7, Figure.members("2")).settle();
+
+        scene.deliver(new AppendEntriesReply(2, 1, 1, true, 2, EntryId.ZERO, 0, scene.now(), 0, Standing.REFILLING));
+
+        assertThat(scene.role(1)).isEqualTo("FOLLOWER");
+        assertThat(scene.sent(TimeoutNow.class)).isEmpty();
+    }
+
+    @Test
+    void a_learner_does_not_stand_while_a_change_is_open() {
+        Scene scene = Scene.of("1:\n2:\n3:\n4 learner:").elect(1).elapse(Scene.HEARTBEAT);
+
+        scene.drop(AppendEntriesReply.class::isInstance)
+                .change(1, 7, Figure.members("1 2 learners 4"))
+                .settle();
+
+        assertThat(scene.log(4)).isEqualTo("1 | 1");
+        assertThat(scene.core(4).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -3,6 +3,9 @@ package io.fairlead.raft.core;
 import static io.fairlead.raft.core.Given.voteAnswer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.message.AppendEntries;
+import io.fairlead.raft.message.AppendEntriesReply;
+import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.RequestPreVote;
@@ -95,5 +98,55 @@ class PriorityScenariosTest {
             assertThat(scene.leader()).isEqualTo(5 - dead);
             assertThat(scene.actor(5 - dead).changes.get(101L)).startsWith("LOWER_PRIORITY");
         }
+    }
+
+    @Test
+    void nobody_is_refused_for_a_priority_that_the_voter_does_not_know_or_cannot_use() {
+        Scene scene = Scene.of("1: 1\n2 priority=5: 1\n3 learner priority=5: 1");
+        assertThat(voteAnswer(scene, new RequestPreVote(9, 2, 2, new EntryId(1, 1))))
+                .as("a candidate of another configuration")
+                .isEqualTo(Refusal.NONE);
+        assertThat(voteAnswer(scene, new RequestPreVote(1, 3, 2, new EntryId(1, 1))))
+                .as("asked of one who does not stand itself")
+                .isEqualTo(Refusal.NONE);
+    }
+
+    @Test
+    void a_leader_commits_an_entry_of_its_term_before_it_makes_way() {
+        Scene scene =
+                Scene.of("1: 1 |\n2: 1 |\n3 priority=5: 1 |").drop(m -> m instanceof RequestPreVote && m.to() == 3);
+        scene.drop(m -> m instanceof AppendEntries append && !append.entries().isEmpty() && append.term() == 2);
+        scene.elect(1).acknowledge(3, 1, 1).elapse(5 * Scene.E);
+
+        assertThat(scene.core(1).isReady()).isFalse();
+        assertThat(scene.actor(1).changes).as("no transfer was tried").isEmpty();
+    }
+
+    @Test
+    void priority_zero_holds_as_soon_as_it_is_in_the_log() {
+        Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance);
+        Configuration humbled = Figure.parse("1:\n2 priority=0:\n3:").get(0).configuration();
+        scene.change(1, 7, humbled).settle();
+
+        assertThat(scene.core(2).configuration()).isEqualTo(humbled);
+        assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    /** Each attempt keeps proposals waiting for an election timeout. */
+    @Test
+    void who_is_wanted_more_and_does_not_take_over_is_asked_again_after_twenty_timeouts() {
+        Scene scene = preferring3().isolate(3).elect(1).heal().drop(TimeoutNow.class::isInstance);
+
+        assertThat(scene.elapse(20 * Scene.E).sent(TimeoutNow.class)).hasSize(1);
+        assertThat(scene.elapse(5 * Scene.E).sent(TimeoutNow.class)).hasSize(2);
+    }
+
+    @Test
+    void a_transfer_that_somebody_has_asked_for_is_not_replaced_by_one_for_priority() {
+        Scene scene = preferring3().isolate(3).elect(1).heal().drop(TimeoutNow.class::isInstance);
+
+        scene.elapse(3 * Scene.E / 2).transfer(1, 2).elapse(Scene.E + Scene.MILLIS);
+
+        assertThat(scene.actor(1).changes.get(102L)).contains("member 2 did not take over");
     }
 }

@@ -114,4 +114,13 @@ class ProgressTest {
         progress.snapshotFailed();
         assertThat(progress.nextIndex()).isEqualTo(81);
     }
+
+    @Test
+    void nothing_is_sent_again_that_it_has_acknowledged() {
+        progress.matched(20, 600);
+        assertThat(progress.nextIndex()).isEqualTo(21);
+
+        progress.refused(20, 3);
+        assertThat(progress.nextIndex()).isEqualTo(21);
+    }
 }

@@ -13,6 +13,7 @@ import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.RequestPreVoteReply;
 import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.message.Standing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -438,5 +439,13 @@ class QuietScenariosTest {
     private static Refusal voteAnswer(Scene scene, RequestPreVote request) {
         scene.forget().deliver(request);
         return scene.sent(RequestPreVoteReply.class).get(0).refusal();
+    }
+
+    /** Else heartbeats and answers would chase each other for ever. */
+    @Test
+    void an_answer_that_comes_twice_does_not_make_a_quiet_leader_speak() {
+        Scene scene = quiet();
+        scene.deliver(new HeartbeatReply(2, 1, 1, 0, scene.now(), 0, Standing.WHOLE, true));
+        assertThat(scene.sent).isEmpty();
     }
 }

@@ -101,4 +101,14 @@ class RepairMarkerTest {
         assertThat(doubting.core(2).standing()).isEqualTo(Standing.WHOLE);
         assertThat(doubting.core(2).votedFor()).isEqualTo(1);
     }
+
+    @Test
+    void its_own_entry_outlives_the_loss_of_those_behind_it() {
+        append(2, 3, new EntryId(1, 1), 1);
+        append(2, 3, new EntryId(1, 1), 1, marker().stamp(3, 2), noOp(2, 3, 3));
+
+        append(3, 4, new EntryId(3, 2), 3, noOp(3, 4, 3));
+
+        assertThat(scene.core(1).standing()).isEqualTo(Standing.WHOLE);
+    }
 }

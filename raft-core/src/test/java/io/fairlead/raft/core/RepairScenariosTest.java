@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.RequestPreVote;
@@ -110,5 +111,28 @@ class RepairScenariosTest {
     void who_has_lost_nobody_knows_how_much_votes_for_nobody() {
         Scene scene = Scene.of("1 term=2: 1 1\n2 lost term=2: 1 1\n3 term=2: 1 1");
         assertThat(voteAnswer(scene, vote(1, 2, 3, 2, 9))).isEqualTo(Refusal.IN_REPAIR);
+    }
+
+    @Test
+    void the_end_of_a_repair_is_reported_and_acknowledged_to_nobody_if_the_leader_is_gone() {
+        Scene scene = Scene.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
+        scene.actor(2).repairHeld = true;
+        scene.elect(1).elapse(Scene.HEARTBEAT).isolate(2).pass(2 * Scene.E);
+        scene.deliver(Given.vote(3, 2, 9, 3, 9));
+
+        scene.actor(2).repairHeld = false;
+        scene.forget().settle();
+
+        assertThat(scene.actor(2).repairs).singleElement().asString().contains("from its leader");
+        assertThat(scene.sent(AppendEntriesReply.class)).isEmpty();
+    }
+
+    @Test
+    void a_marker_that_was_lost_is_due_again_after_an_election_timeout() {
+        Scene scene = Scene.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");
+
+        scene.drop(ForwardProposals.class::isInstance).elect(1);
+
+        assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(scene.now() + Scene.E);
     }
 }

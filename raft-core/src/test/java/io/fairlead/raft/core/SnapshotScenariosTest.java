@@ -7,11 +7,15 @@ import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.InstallSnapshot;
 import io.fairlead.raft.message.InstallSnapshotReply;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.message.TimeoutNow;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -369,5 +373,116 @@ class SnapshotScenariosTest {
         scene.actor(1).compact(3);
         scene.heal().elapse(2 * Scene.HEARTBEAT).propose(1).settle();
         assertThat(scene.actor(3).applied.stream().map(Entry::index)).containsExactly(1L, 4L);
+    }
+
+    @Test
+    void compaction_waits_for_a_follower_that_is_near_and_not_for_one_that_is_a_million_behind() {
+        long first = 2 * RaftServer.MAX_RETAINED_FOR_PEER;
+        Scene scene = Scene.of("1 term=1:\n2 term=1:\n3 term=1:");
+        for (long id = 1; id <= 3; id++) {
+            scene.actor(id).beforeFirst = new EntryId(1, first);
+            scene.restart(id);
+        }
+        scene.drop(m -> m instanceof AppendEntries && m.to() == 3)
+                .elect(1)
+                .propose(1)
+                .settle();
+        assertThat(scene.core(1).compactableUpTo(first + 2, scene.now()))
+                .as("3 has acknowledged nothing")
+                .isEqualTo(first + 2);
+
+        scene.acknowledge(3, 1, first + 1);
+        assertThat(scene.core(1).compactableUpTo(first + 2, scene.now())).isEqualTo(first + 1);
+    }
+
+    /** The first may have been damaged. */
+    @Test
+    void of_two_snapshots_of_the_same_state_the_later_one_is_offered() {
+        Scene scene = Scene.led(3).crash(3).propose(1).propose(1).settle();
+        scene.actor(1).compact(3);
+        scene.actor(1).compact(3);
+
+        scene.restart(3).elapse(Scene.E);
+
+        assertThat(scene.actor(3).installs).containsExactly(scene.actor(1).snapshot);
+    }
+
+    /** Member 1, which has one entry, while it replaces its state by a snapshot up to entry 3 that member 2 has offered. */
+    private static Scene installing(SnapshotMeta snapshot) {
+        Scene scene = Scene.of("1: 1 |\n2: 1 |\n3: 1 |").isolate(1);
+        scene.actor(1).snapshotsHeld = true;
+        scene.deliver(new InstallSnapshot(2, 1, 1, snapshot));
+        scene.actor(1).input(core -> core.onSnapshotReceived(snapshot, scene.now()));
+        return scene.forget();
+    }
+
+    private static SnapshotMeta upToThree() {
+        return new SnapshotMeta(9, new EntryId(1, 3), Figure.members("1 2 3"), 0, 0, 0);
+    }
+
+    private static void installed(Scene scene) {
+        scene.actor(1).input(core -> core.onSnapshotInstalled(upToThree(), scene.now()));
+    }
+
+    @Test
+    void the_next_leader_hears_that_the_snapshot_which_it_offers_is_being_installed() {
+        Scene scene = installing(upToThree())
+                .deliver(new InstallSnapshot(3, 1, 2, upToThree()))
+                .settle();
+
+        assertThat(scene.sent(InstallSnapshotReply.class, 3))
+                .extracting(InstallSnapshotReply::status)
+                .containsExactly(InstallSnapshotReply.Status.FETCHING);
+    }
+
+    @Test
+    void entries_that_come_meanwhile_do_not_end_an_installation_and_are_committed_by_it() {
+        Scene scene = installing(upToThree());
+        Entry change = Entry.proposal(
+                EntryKind.CONFIGURATION,
+                0,
+                0,
+                ByteBuffer.wrap(Figure.members("1 2").encode()));
+        scene.deliver(Given.append(1, new EntryId(1, 1), 1, 1));
+        scene.deliver(new AppendEntries(2, 1, 1, new EntryId(1, 2), 1, 0, 2, List.of(change.stamp(1, 3))));
+        scene.deliver(new TimeoutNow(2, 1, 1)).settle();
+        assertThat(scene.role(1)).as("its state is half replaced").isEqualTo("FOLLOWER");
+
+        installed(scene);
+
+        assertThat(scene.actor(1).configurations).endsWith("[1, 2] committed");
+    }
+
+    @Test
+    void a_log_that_begins_anew_is_synced_though_there_is_no_leader_to_tell() {
+        Scene scene = installing(upToThree()).deliver(Given.vote(3, 1, 2, 0, 0));
+        scene.pass(2 * Scene.E).deliver(Given.vote(3, 1, 2, 0, 0)).settle().forget();
+        assertThat(scene.core(1).leader()).isZero();
+
+        installed(scene);
+
+        assertThat(scene.actor(1).writing).singleElement().matches(batch -> batch.reset() != null && batch.mustSync());
+        assertThat(scene.settle().sent).isEmpty();
+        assertThat(scene.core(1).configurationId())
+                .as("no entry has brought it")
+                .isEqualTo(EntryId.ZERO);
+    }
+
+    /** One that a former leadership has asked for. */
+    @Test
+    void a_reading_that_nobody_waits_for_does_not_hold_up_a_follower() {
+        Scene scene = Scene.led(3);
+        scene.actor(1).input(core -> core.onEntriesRead(2, 1, List.of(), scene.now()));
+
+        assertThat(scene.propose(1).settle().log(2)).isEqualTo("1 1 |");
+    }
+
+    @Test
+    void entries_that_do_not_reach_a_snapshot_do_not_end_its_fetching() {
+        Scene scene = Scene.of("1: 1 |\n2: 1 |\n3: 1 |").isolate(1).deliver(new InstallSnapshot(2, 1, 1, upToThree()));
+
+        scene.deliver(Given.append(1, new EntryId(1, 1), 1, 1));
+
+        assertThat(scene.actor(1).fetching).containsExactly(upToThree());
     }
 }

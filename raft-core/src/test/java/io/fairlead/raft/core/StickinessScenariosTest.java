@@ -5,6 +5,7 @@ import static io.fairlead.raft.core.Given.voteAnswer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.message.AppendEntries;
+import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
@@ -341,5 +342,40 @@ class StickinessScenariosTest {
 
         assertThat(scene.core(3).lastIndex()).isEqualTo(2);
         assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(deadline);
+    }
+
+    /** A follower may lack the entry that has added the candidate, and who is told that it was removed falls silent. */
+    @Test
+    void only_the_leader_tells_a_candidate_that_it_has_no_part_in_the_group() {
+        Scene scene = Scene.led(3);
+        assertThat(Given.voteAnswer(scene, new RequestPreVote(9, 2, 2, new EntryId(1, 5))))
+                .isEqualTo(Refusal.LEADER_ALIVE);
+        assertThat(Given.voteAnswer(scene, new RequestPreVote(9, 1, 2, new EntryId(1, 5))))
+                .isEqualTo(Refusal.REMOVED);
+    }
+
+    /** The old half has a leader, perhaps, whose lease rests on the promise. */
+    @Test
+    void the_only_voter_of_the_new_half_keeps_its_promise_across_a_restart() {
+        Scene scene = Scene.of("1 lease: 1\n2: 1\n3: 1");
+        Configuration all = scene.core(1).configuration();
+        Configuration joint = new Configuration(
+                all.members(), new TreeSet<>(List.of(1L)), all.voters(), new TreeSet<>(), new TreeSet<>(), true, true);
+        scene.actor(1).base = new Restored.ConfigurationAt(EntryId.ZERO, joint);
+
+        scene.restart(1);
+
+        assertThat(Given.voteAnswer(scene, Given.vote(2, 1, 2, 1, 1))).isEqualTo(Refusal.RESTART_SILENCE);
+    }
+
+    @Test
+    void a_former_leader_whose_clock_is_ahead_does_not_make_the_present_one_seem_silent() {
+        Scene scene = Scene.of("1 term=4: 1\n2 term=4: 1\n3 term=4: 1").elect(1).elapse(Scene.HEARTBEAT);
+
+        scene.deliver(new Heartbeat(3, 2, 4, 0, 0, scene.now() + 1000 * Scene.E))
+                .forget()
+                .elapse(5 * Scene.E);
+
+        assertThat(scene.sent(RequestPreVote.class)).isEmpty();
     }
 }
