@@ -14,6 +14,7 @@ import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.spi.LogStore.Write;
 import io.fairlead.raft.spi.Stores.LogSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -499,5 +500,18 @@ class DurableLogTest {
         log.prepareNextSegment();
 
         assertThat(disk.bytes("log/spare")).isEqualTo(new byte[4096]);
+    }
+
+    @Test
+    void writes_share_one_buffer_and_a_huge_one_is_not_kept() throws IOException {
+        try (SegmentedLog log = open()) {
+            log.append(Writes.entries(entry(1, 1, 9 << 20)));
+            log.append(Writes.entries(entry(1, 2, 10)));
+            ByteBuffer buffer = disk.lastSource();
+            log.append(Writes.entries(entry(1, 3, 10)));
+
+            assertThat(disk.lastSource()).isSameAs(buffer);
+            assertThat(buffer.capacity()).isLessThan(9 << 20);
+        }
     }
 }

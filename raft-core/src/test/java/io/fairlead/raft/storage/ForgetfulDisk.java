@@ -33,10 +33,16 @@ final class ForgetfulDisk implements Disk {
     private Fault fault = operation -> {};
     private int readsAtMost = Integer.MAX_VALUE;
     private boolean readsNothing;
+    private ByteBuffer lastSource = ByteBuffer.allocate(0);
 
     private static final class Content {
         private byte[] bytes = new byte[0];
         private byte[] durable = new byte[0];
+    }
+
+    /** The buffer that the newest write came from. */
+    ByteBuffer lastSource() {
+        return lastSource;
     }
 
     /** Everything that was not made durable is gone; whoever had a file open is gone too. */
@@ -177,6 +183,7 @@ final class ForgetfulDisk implements Disk {
         public void write(ByteBuffer source, long position) throws IOException {
             checkOpen();
             does("write " + path);
+            lastSource = source;
             int count = source.remaining();
             if (position + count > content.bytes.length) {
                 content.bytes = Arrays.copyOf(content.bytes, (int) position + count);
