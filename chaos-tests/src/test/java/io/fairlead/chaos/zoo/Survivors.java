@@ -1,93 +1,107 @@
 package io.fairlead.chaos.zoo;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * Runs seeds on every change of the library that PIT has made and no unit test has noticed, and tells which of them the
- * simulator notices. The arguments are how many seeds to try, and a part of the names of the classes, if not all are
- * wanted.
+ * simulator notices. The arguments are how many seeds to try, and an expression that is found in the names of the classes,
+ * if not all are wanted.
+ *
+ * <p>Most are noticed by no seed, so they meet the seeds in companies, one of each class. When a seed fails, whoever makes
+ * it fail alone leaves, and the others go on from there. The price: one of a company may keep the seeds from another's line.
  */
 final class Survivors {
     private static final Path REPORTS = Path.of("../raft-core/target/pit-reports");
-    private static final Pattern LISTED = Pattern.compile(
-            "status='(?:SURVIVED|NO_COVERAGE)'.*?<mutatedClass>(.*?)</.*?<mutatedMethod>(.*?)</.*?<lineNumber>(.*?)</"
-                    + ".*?<mutator>(.*?)</.*?<index>(.*?)</",
-            Pattern.DOTALL);
-    private static final Pattern DETAILS = Pattern.compile(
-            "clazz=(.*?), method=(.*?), .*?indexes=\\[(.*?)\\], mutator=(.*?)\\].*?lineNumber=(.*?), description=(.*?),"
-                    + " testsInOrder",
-            Pattern.DOTALL);
 
-    private Survivors() {}
+    private final long seeds;
+
+    private Survivors(long seeds) {
+        this.seeds = seeds;
+    }
 
     /** See the class. */
     public static void main(String[] arguments) throws IOException {
-        int runs = Integer.parseInt(arguments[0]);
-        String wanted = arguments.length > 1 ? arguments[1] : "";
-        Set<String> survivors = LISTED.matcher(Files.readString(REPORTS.resolve("mutations.xml")))
-                .results()
-                .map(each -> key(each.group(1), unescaped(each.group(2)), each.group(5), each.group(4)))
-                .collect(Collectors.toSet());
-        List<Path> changes;
-        try (Stream<Path> files = Files.walk(REPORTS.resolve("export"))) {
-            changes =
-                    files.filter(file -> file.endsWith("details.txt")).sorted().toList();
+        Survivors survivors = new Survivors(Long.parseLong(arguments[0]));
+        String wanted = ".*(" + (arguments.length > 1 ? arguments[1] : "") + ").*";
+        List<Mutant> mutants = Mutant.surviving(REPORTS).stream()
+                .filter(mutant -> mutant.type().matches(wanted))
+                .toList();
+        companies(mutants).parallelStream().forEach(company -> survivors.hunt(company, 0));
+    }
+
+    private static List<List<Mutant>> companies(List<Mutant> mutants) {
+        List<List<Mutant>> companies = new ArrayList<>();
+        Map<String, Integer> placed = new HashMap<>();
+        for (Mutant mutant : mutants) {
+            int place = placed.merge(mutant.type(), 1, Integer::sum);
+            if (place > companies.size()) {
+                companies.add(new ArrayList<>());
+            }
+            companies.get(place - 1).add(mutant);
         }
-        for (Path change : changes) {
-            Matcher details = DETAILS.matcher(Files.readString(change));
-            if (details.find()
-                    && details.group(1).contains(wanted)
-                    && survivors.contains(
-                            key(details.group(1), details.group(2), details.group(3), details.group(4)))) {
-                System.out.printf(
-                        "%s:%s %s: %s%n",
-                        details.group(1),
-                        details.group(5),
-                        details.group(6),
-                        whatNotices(change, details.group(1), runs));
+        return companies;
+    }
+
+    private void hunt(List<Mutant> company, long firstSeed) {
+        if (company.isEmpty()) {
+            return;
+        }
+        LongFunction<String> simulator = simulatorWith(company);
+        for (long seed = firstSeed; seed < seeds; seed++) {
+            String report = simulator.apply(seed);
+            if (!report.isEmpty()) {
+                List<Mutant> others = new ArrayList<>(company);
+                if (others.removeAll(culprits(company, seed, report))) {
+                    hunt(others, seed);
+                } else { // They fail only together.
+                    for (List<Mutant> half : halves(company)) {
+                        hunt(half, seed);
+                    }
+                }
+                return;
             }
         }
+        company.forEach(mutant -> System.out.println(mutant + ": NOT FOUND"));
     }
 
-    private static String key(String type, String method, String index, String mutator) {
-        return type + ' ' + method + ' ' + index + ' ' + mutator;
-    }
-
-    private static String unescaped(String xml) {
-        return xml.replace("&#60;", "<")
-                .replace("&#62;", ">")
-                .replace("&lt;", "<")
-                .replace("&gt;", ">");
-    }
-
-    private static String whatNotices(Path change, String type, int runs) throws IOException {
-        try (Stream<Path> files = Files.list(change.resolveSibling("."))) {
-            Path code = files.filter(file -> file.toString().endsWith(".class"))
-                    .findFirst()
-                    .orElseThrow();
-            LongFunction<String> simulator =
-                    Hunt.in(BuggyLibrary.of(Map.of(type, Files.readAllBytes(code))), Hunt.class);
-            return LongStream.range(0, runs)
-                    .mapToObj(seed -> report(simulator, seed))
-                    .filter(report -> !report.isEmpty())
-                    .findFirst()
-                    .orElse("NOT FOUND");
+    /** Those of a company that has failed who make the seed fail alone. */
+    private static List<Mutant> culprits(List<Mutant> company, long seed, String report) {
+        if (company.size() == 1) {
+            System.out.println(company.get(0) + ": seed " + seed + ", " + report);
+            return company;
         }
+        List<Mutant> found = new ArrayList<>();
+        for (List<Mutant> half : halves(company)) {
+            String ofHalf = simulatorWith(half).apply(seed);
+            if (!ofHalf.isEmpty()) {
+                found.addAll(culprits(half, seed, ofHalf));
+            }
+        }
+        return found;
     }
 
-    private static String report(LongFunction<String> simulator, long seed) {
-        String report = simulator.apply(seed);
-        return report.isEmpty() ? "" : "seed " + seed + ", " + report;
+    private static List<List<Mutant>> halves(List<Mutant> company) {
+        int middle = company.size() / 2;
+        return List.of(company.subList(0, middle), company.subList(middle, company.size()));
+    }
+
+    private static LongFunction<String> simulatorWith(List<Mutant> company) {
+        Map<String, byte[]> classes = new HashMap<>();
+        try {
+            for (Mutant mutant : company) {
+                classes.put(mutant.type(), Files.readAllBytes(mutant.code()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Hunt.in(BuggyLibrary.of(classes), Hunt.class);
     }
 }
