@@ -20,11 +20,7 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.rpc.Reply;
-import io.fairlead.server.rpc.Requests;
-import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.rpc.Rpcs;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -70,7 +66,8 @@ final class LeaseService {
                 SERVICE + "LeaseKeepAlive",
                 LeaseKeepAliveRequest.getDefaultInstance(),
                 LeaseKeepAliveResponse.getDefaultInstance(),
-                KeepAlive::new);
+                (caller, responses) ->
+                        new KeepAlive(lease -> leases.renew(caller, lease), identity::header, responses));
     }
 
     /** The leader knows the time that is left, and every member the keys. */
@@ -120,67 +117,5 @@ final class LeaseService {
         return response.hasOverflowed()
                 ? KvResult.failed(KvError.RESPONSE_TOO_LARGE)
                 : KvResult.of(revision, response.toByteArray());
-    }
-
-    /**
-     * One client's renewals, answered in the order in which they were asked for.
-     *
-     * <p><b>Threads:</b> any; what waits is guarded by this.
-     */
-    private final class KeepAlive implements Requests<LeaseKeepAliveRequest> {
-        private final Caller caller;
-        private final Responses responses;
-        private final Queue<Renewal> underWay = new ArrayDeque<>();
-        private boolean ended;
-
-        private record Renewal(long lease, long revision, CompletableFuture<Long> ttl) {}
-
-        KeepAlive(Caller caller, Responses responses) {
-            this.caller = caller;
-            this.responses = responses;
-        }
-
-        @Override
-        public void next(LeaseKeepAliveRequest request) {
-            long revision = replica.revision();
-            // One future is both heard and looked at: a copy of a stage may be done later than the stage.
-            CompletableFuture<Long> ttl = leases.renew(caller, request.getID()).toCompletableFuture();
-            synchronized (this) {
-                underWay.add(new Renewal(request.getID(), revision, ttl));
-            }
-            var unused = ttl.whenComplete((seconds, failure) -> answer());
-        }
-
-        @Override
-        public void end() {
-            synchronized (this) {
-                ended = true;
-            }
-            answer();
-        }
-
-        /** Sends all answers that are there and have none before them that is missing. */
-        private synchronized void answer() {
-            Renewal first = underWay.peek();
-            while (first != null && first.ttl.isDone()) {
-                underWay.remove();
-                if (first.ttl.isCompletedExceptionally()) {
-                    responses.fail(EtcdErrors.of(
-                            first.ttl.handle((ttl, failure) -> failure).join()));
-                    underWay.clear();
-                    return;
-                }
-                responses.send(LeaseKeepAliveResponse.newBuilder()
-                        .setHeader(identity.header(first.revision))
-                        .setID(first.lease)
-                        .setTTL(first.ttl.join())
-                        .build()
-                        .toByteArray());
-                first = underWay.peek();
-            }
-            if (ended && underWay.isEmpty()) {
-                responses.end();
-            }
-        }
     }
 }

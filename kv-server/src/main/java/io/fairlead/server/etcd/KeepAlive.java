@@ -1,0 +1,78 @@
+package io.fairlead.server.etcd;
+
+import io.fairlead.kv.proto.LeaseKeepAliveRequest;
+import io.fairlead.kv.proto.LeaseKeepAliveResponse;
+import io.fairlead.kv.proto.ResponseHeader;
+import io.fairlead.server.rpc.Requests;
+import io.fairlead.server.rpc.Responses;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * One client's renewals, answered in the order in which they were asked for.
+ *
+ * <p><b>Threads:</b> any; what waits is guarded by this.
+ */
+final class KeepAlive implements Requests<LeaseKeepAliveRequest> {
+    private final LongFunction<CompletionStage<Long>> renew;
+    private final Supplier<ResponseHeader> header;
+    private final Responses responses;
+    private final Queue<Renewal> underWay = new ArrayDeque<>();
+    private boolean ended;
+
+    private record Renewal(long lease, ResponseHeader header, CompletableFuture<Long> ttl) {}
+
+    /** {@code renew} answers how many seconds a lease lives from now on. */
+    KeepAlive(LongFunction<CompletionStage<Long>> renew, Supplier<ResponseHeader> header, Responses responses) {
+        this.renew = renew;
+        this.header = header;
+        this.responses = responses;
+    }
+
+    @Override
+    public void next(LeaseKeepAliveRequest request) {
+        ResponseHeader before = header.get();
+        // One future is both heard and looked at: a copy of a stage may be done later than the stage.
+        CompletableFuture<Long> ttl = renew.apply(request.getID()).toCompletableFuture();
+        synchronized (this) {
+            underWay.add(new Renewal(request.getID(), before, ttl));
+        }
+        var unused = ttl.whenComplete((seconds, failure) -> answer());
+    }
+
+    @Override
+    public void end() {
+        synchronized (this) {
+            ended = true;
+        }
+        answer();
+    }
+
+    /** Sends all answers that are there and have none before them that is missing. */
+    private synchronized void answer() {
+        Renewal first = underWay.peek();
+        while (first != null && first.ttl.isDone()) {
+            underWay.remove();
+            if (first.ttl.isCompletedExceptionally()) {
+                responses.fail(EtcdErrors.of(
+                        first.ttl.handle((ttl, failure) -> failure).join()));
+                underWay.clear();
+                return;
+            }
+            responses.send(LeaseKeepAliveResponse.newBuilder()
+                    .setHeader(first.header)
+                    .setID(first.lease)
+                    .setTTL(first.ttl.join())
+                    .build()
+                    .toByteArray());
+            first = underWay.peek();
+        }
+        if (ended && underWay.isEmpty()) {
+            responses.end();
+        }
+    }
+}
