@@ -38,6 +38,9 @@ final class LeaderCalls {
      */
     private static final long GATHER_NANOS = 2_000_000;
 
+    /** The same behind a question for several calls: then it is no single client that waits for one after the other. */
+    private static final long BUSY_GATHER_NANOS = 5_000_000;
+
     /** How long to wait before what was not answered is asked again. */
     private static final long PAUSE_NANOS = 20_000_000;
 
@@ -55,7 +58,7 @@ final class LeaderCalls {
 
     private final ArrayDeque<Call> again = new ArrayDeque<>();
     private List<Call> asked = List.of();
-    private long lastAskedNanos;
+    private long nextAskNanos;
     private boolean gathers;
     private boolean rests;
     private boolean watchesTime;
@@ -68,7 +71,7 @@ final class LeaderCalls {
         this.worker = worker;
         this.clock = clock;
         this.timeoutNanos = timeoutNanos - timeoutNanos / LATENESS;
-        this.lastAskedNanos = clock.nanoTime() - GATHER_NANOS;
+        this.nextAskNanos = clock.nanoTime();
     }
 
     /** How questions get to the leader. */
@@ -143,7 +146,7 @@ final class LeaderCalls {
         }
         watchTime();
         long now = clock.nanoTime();
-        long early = GATHER_NANOS - (now - lastAskedNanos);
+        long early = nextAskNanos - now;
         if (early > 0 && !way.isLocal()) {
             gathers = true;
             worker.schedule(early, () -> {
@@ -152,10 +155,10 @@ final class LeaderCalls {
             });
             return;
         }
-        lastAskedNanos = now;
         List<Call> calls = new ArrayList<>();
         take(rests ? new ArrayDeque<>() : again, calls);
         take(arrived, calls);
+        nextAskNanos = now + (calls.size() > 1 ? BUSY_GATHER_NANOS : GATHER_NANOS);
         if (!calls.isEmpty()) {
             asked = calls;
             var unused = way.ask(Question.encode(calls)).handle((answer, failure) -> {

@@ -3,6 +3,7 @@ package io.fairlead.kv.lease;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesRequest;
 import io.fairlead.kv.proto.ExpireLeasesResponse;
@@ -20,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the leader writes into the log about leases: which have expired, and what is left of those that are not renewed.
- * One batch is under way at a time, and behind each comes a rest as long as it took, so that others' writes have at least
- * half of the time however many leases expire at once. A batch keeps the applier busy for about a millisecond.
+ * One batch is under way at a time, and behind each comes a rest: as long as it took, and up to three times as long while others
+ * write, who so have most of the time however many leases expire at once. A batch keeps the applier busy for about a
+ * millisecond.
  *
  * <p><b>Threads:</b> the keeper's worker.
  */
@@ -30,11 +32,15 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     static final long TICK_NANOS = 250_000_000;
 
     private static final long RETRY_NANOS = 500_000_000;
+    /** What takes longer is the network's or the disks' time, not that of others' writes. */
+    private static final long MAX_EXTRA_REST_NANOS = 10_000_000;
+
     private static final int MAX_EXPIRED = 50;
     private static final int MAX_NOTED = 250;
     private static final int MAX_NOTED_AT_ONCE = 10_000;
 
     private final RaftGroup<KvResult> group;
+    private final KvStore store;
     private final Worker worker;
     private final Clock clock;
     private final LeaseClock leaseClock;
@@ -43,11 +49,15 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     private final LeaseBrake brake;
     private ExpireLeasesRequest.Builder expired = ExpireLeasesRequest.newBuilder();
     private CheckpointLeasesRequest.Builder noted = CheckpointLeasesRequest.newBuilder();
+    /** How far the log would be if nobody else had written since the last batch. */
+    private long ownIndex;
+
     private boolean underWay;
     private boolean over;
 
     LeaseEnds(
             RaftGroup<KvResult> group,
+            KvStore store,
             Worker worker,
             Clock clock,
             LeaseClock leaseClock,
@@ -55,6 +65,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
             long term,
             LeaseBrake brake) {
         this.group = group;
+        this.store = store;
         this.worker = worker;
         this.clock = clock;
         this.leaseClock = leaseClock;
@@ -103,7 +114,10 @@ final class LeaseEnds implements LeaseTimes.Visitor {
         boolean isDone = result != null && !result.isError();
         int expiredCount = isDone && ends.getIDsCount() > 0 ? expiredOf(result) : 0;
         ends.getIDsList().subList(expiredCount, ends.getIDsCount()).forEach(times::showAgain);
-        worker.schedule(isDone ? tookNanos : RETRY_NANOS, () -> {
+        long applied = store.appliedIndex();
+        long restNanos = tookNanos + (applied > ownIndex ? Math.min(2 * tookNanos, MAX_EXTRA_REST_NANOS) : 0);
+        ownIndex = applied;
+        worker.schedule(isDone ? restNanos : RETRY_NANOS, () -> {
             underWay = false;
             if (!over) {
                 write(leaseClock.millis());
@@ -169,6 +183,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     }
 
     private CompletionStage<KvResult> propose(KvCommand.Kind kind, MessageLite request) {
+        ownIndex++;
         return group.propose(KvCommand.encode(kind, new KvCommand.Origin(0, clock.wallMillis(), "", 0), request));
     }
 }

@@ -54,7 +54,7 @@ final class LeaseLeader {
         confirmation = new Confirmation(group, worker, clock, term, recentMillis * 1_000_000);
         graceMillis = electionMillis + recentMillis;
         this.brake = brake;
-        ends = new LeaseEnds(group, worker, clock, this.clock, times, term, brake);
+        ends = new LeaseEnds(group, store, worker, clock, this.clock, times, term, brake);
         load(Long.MIN_VALUE);
         ends.start();
     }
