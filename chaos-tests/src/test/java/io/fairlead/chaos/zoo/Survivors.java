@@ -8,6 +8,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 
 /**
@@ -20,6 +25,7 @@ import java.util.function.LongFunction;
  */
 final class Survivors {
     private static final Path REPORTS = Path.of("../raft-core/target/pit-reports");
+    private static final int PATIENCE_SECONDS = 30;
 
     private final long seeds;
 
@@ -102,6 +108,25 @@ final class Survivors {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return Hunt.in(BuggyLibrary.of(classes), Hunt.class);
+        LongFunction<String> simulator = Hunt.in(BuggyLibrary.of(classes), Hunt.class);
+        return seed -> inTime(() -> simulator.apply(seed));
+    }
+
+    @SuppressWarnings({"deprecation", "removal"}) // Nothing else ends a loop that never looks up.
+    private static String inTime(Callable<String> run) {
+        FutureTask<String> report = new FutureTask<>(run);
+        Thread thread = new Thread(report, "seed");
+        thread.start();
+        try {
+            return report.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            thread.stop();
+            return "it does not end";
+        } catch (ExecutionException e) {
+            return String.valueOf(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
     }
 }

@@ -485,4 +485,19 @@ class SnapshotScenariosTest {
 
         assertThat(scene.actor(1).fetching).containsExactly(upToThree());
     }
+
+    @Test
+    void a_late_answer_of_a_silent_follower_gets_it_no_snapshot_and_the_leader_goes_on() {
+        Scene scene = Scene.of("1:\n2:\n3:", Given.limits(4096, 1, 1 << 20, 1 << 20))
+                .elect(1)
+                .elapse(Scene.HEARTBEAT);
+        long sent = scene.now();
+        scene.isolate(3).propose(1).settle().propose(1).propose(1).elapse(2 * Scene.E);
+        scene.actor(1).compact(4);
+
+        scene.deliver(new AppendEntriesReply(3, 1, 1, true, 2, EntryId.ZERO, 0, sent, 0));
+
+        assertThat(scene.sent(InstallSnapshot.class)).isEmpty();
+        assertThat(scene.propose(1).settle().log(1)).isEqualTo("..4 1 |");
+    }
 }
