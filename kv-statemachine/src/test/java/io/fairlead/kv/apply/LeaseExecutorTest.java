@@ -10,6 +10,7 @@ import io.fairlead.kv.mvcc.Views;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.rocks.KvDatabase;
 import io.fairlead.kv.table.TableHash;
+import io.fairlead.kv.tree.TreePaths;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** A crash in the middle of a command that takes several commits. */
 class LeaseExecutorTest {
     private static final int KEYS = 25_000;
+
+    /** So many of them are nodes of ZooKeeper's tree, of which each thousand takes a commit. */
+    private static final int NODES = 5_000;
 
     @TempDir
     Path directory;
@@ -68,7 +72,8 @@ class LeaseExecutorTest {
             executor.grant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build(), "");
             writer.keys().beginWrite();
             for (int i = 0; i < KEYS; i++) {
-                writer.keys().put(("key-" + i).getBytes(StandardCharsets.US_ASCII), new byte[0], 0, 0, 7);
+                String key = i < NODES ? TreePaths.NODES + "/node-" + i : "key-" + i;
+                writer.keys().put(key.getBytes(StandardCharsets.US_ASCII), new byte[0], 0, 0, 7);
             }
             writer.keys().endWrite();
             commit();
