@@ -18,6 +18,7 @@ class FollowerInALoopTest {
                 assertThat(scene.sent(ForwardProposalsReply.class))
                         .as("refusals of life %d", life)
                         .hasSize(1);
+                assertThat(scene.core(1).term()).as("one new term is enough").isEqualTo(1);
                 scene.settle().elect(1);
             }
         }
