@@ -1,5 +1,7 @@
 package trial;
 
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.dubbo.config.ApplicationConfig;
@@ -19,6 +21,13 @@ public class DubboCalls {
         String greet(String whom);
     }
 
+    /** Left to Dubbo, two providers that start at once both find 20880 free. */
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
+
     public static void main(String[] arguments) throws Exception {
         // Dubbo refuses to stay on loopback under its usual names.
         Path hosts = Files.writeString(Path.of(System.getProperty("user.home"), "hosts"), "127.0.0.1 provider\n");
@@ -27,7 +36,7 @@ public class DubboCalls {
         ServiceConfig<Greeter> service = new ServiceConfig<>();
         service.setInterface(Greeter.class);
         service.setRef(whom -> "hello " + whom + " from " + arguments[1]);
-        application(arguments[1], arguments[0]).protocol(new ProtocolConfig("dubbo", -1)).service(service).start();
+        application(arguments[1], arguments[0]).protocol(new ProtocolConfig("dubbo", freePort())).service(service).start();
 
         ReferenceConfig<Greeter> reference = new ReferenceConfig<>();
         reference.setInterface(Greeter.class);
