@@ -114,6 +114,24 @@ class LeaseKeeperTest {
         assertThat(isThere(7)).isFalse();
     }
 
+    /** The brake may step in between the question and its answer: each millisecond between two looks at the clocks is tried. */
+    @Test
+    void a_late_renewal_that_is_answered_gives_the_whole_time_whenever_the_brake_steps_in() {
+        long look = Duration.ofMillis(250).toNanos();
+        for (long lease = 1; lease <= 250; lease++) {
+            cluster.pass(Duration.ofNanos(look - Math.floorMod(cluster.time.nanoTime(), look)));
+            cluster.held.add(lease);
+            grant(lease, 2);
+            cluster.pass(Duration.ofMillis(2_000 + lease));
+            assertThat(renew(1, lease)).isEqualTo(2);
+
+            cluster.held.clear();
+            cluster.pass(Duration.ofMillis(1_500));
+
+            assertThat(isThere(lease)).as("renewed %d ms late", lease).isTrue();
+        }
+    }
+
     @Test
     void renewing_a_lease_that_is_not_there_answers_0() {
         assertThat(renew(1, 7)).isZero();

@@ -177,9 +177,6 @@ final class LeaseLeader {
                 return isRenewal ? new TimeToLive(0, 0) : TimeToLive.UNKNOWN;
             }
             slot = add(lease);
-            if (isRenewal) {
-                renew(slot, asked);
-            }
         }
         long granted = times.grantedSeconds(slot);
         long now = clock.millis();
@@ -190,6 +187,7 @@ final class LeaseLeader {
         if (hasExpired(slot, now)) {
             return TimeToLive.ENDING;
         }
+        renew(slot, asked); // It may have been unknown when the question came, or over, and is held by the brake since.
         long noted = times.notedSeconds(slot);
         if (noted != 0) {
             obsolete.add(LeaseCheckpoint.newBuilder()
