@@ -168,7 +168,7 @@ final class LeaderCalls {
         }
     }
 
-    /** Tells if somebody can be asked for now; if not, the next call wakes the worker. */
+    /** Tells if there are calls to ask the leader about; if not, the next call wakes the worker. */
     private boolean hasCalls() {
         if (arrived.isEmpty() && (rests || again.isEmpty())) {
             awake.set(false);
