@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentedLog implements LogStore {
     private static final int INITIAL_BUFFER_BYTES = 16 * 1024;
+    private static final int BLOCK_BYTES = 4096;
+    private static final byte[] ZEROS = new byte[BLOCK_BYTES];
     private static final int LARGEST_KEPT_BUFFER_BYTES = 8 << 20;
 
     private final Disk disk;
@@ -183,11 +185,13 @@ public final class SegmentedLog implements LogStore {
     }
 
     private void write(Write write, int length, boolean closing) throws IOException {
-        if (buffer.capacity() < length) {
-            buffer = ByteBuffer.allocateDirect(Math.max(length, buffer.capacity() * 2));
+        int padding = padding(length);
+        if (buffer.capacity() < length + padding) {
+            buffer = ByteBuffer.allocateDirect(Math.max(length + padding, buffer.capacity() * 2));
         }
         Batch.Header header = Batch.encode(
                 write, closing, lastBatch + 1, syncedBatch, current().salt(), position, buffer);
+        buffer.limit(length + padding).put(length, ZEROS, 0, padding);
         current().file.write(buffer, position);
         lastBatch++;
         noteChange(write, position + header.entriesOffset(), position + length);
@@ -195,6 +199,17 @@ public final class SegmentedLog implements LogStore {
         if (buffer.capacity() > LARGEST_KEPT_BUFFER_BYTES) {
             buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
         }
+    }
+
+    /**
+     * How many zeros follow a batch, for the next one to write over. A file system first reads a block of which only a part is
+     * written, unless it has it in memory: so a block that is begun is written whole.
+     */
+    private int padding(int length) {
+        long end = position + length;
+        long blockEnd = (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        boolean beginsBlock = blockEnd - BLOCK_BYTES >= position;
+        return beginsBlock && blockEnd <= current().header.fileBytes() ? (int) (blockEnd - end) : 0;
     }
 
     private void noteChange(Write write, long offset, long end) {

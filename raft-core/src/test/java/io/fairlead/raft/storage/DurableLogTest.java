@@ -16,6 +16,7 @@ import io.fairlead.raft.spi.Stores.LogSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** What the log's files must be for what was acknowledged to outlive a loss of power. */
@@ -500,6 +501,23 @@ class DurableLogTest {
         log.prepareNextSegment();
 
         assertThat(disk.bytes("log/spare")).isEqualTo(new byte[4096]);
+    }
+
+    @Test
+    void a_block_that_is_begun_is_written_whole_so_that_nobody_has_to_read_it_first() throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(disk, "log", LARGE)) {
+            Random random = new Random(1);
+            long written = 4096; // with the header
+            for (int index = 1; index <= 40; index++) {
+                long position = log.newest().used();
+                log.append(Writes.entries(entry(1, index, random.nextInt(5000))));
+
+                long end = position + disk.lastSource().limit();
+                long used = log.newest().used();
+                assertThat(end).isEqualTo(used > written ? (used + 4095) / 4096 * 4096 : used);
+                written = Math.max(written, end);
+            }
+        }
     }
 
     @Test
