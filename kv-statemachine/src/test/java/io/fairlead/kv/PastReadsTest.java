@@ -54,7 +54,7 @@ class PastReadsTest {
             if (choice == 0) {
                 store.delete(DeleteRangeRequest.newBuilder().setKey(bytes(key)));
             } else {
-                store.put(key, i + (choice < 3 ? "large".repeat(300) : ""));
+                store.put(key, i + "large".repeat(choice == 1 ? 2000 : choice < 6 ? 300 : 0));
             }
             seen.put(store.store().currentRevision(), store.range(all()).getKvsList());
         }

@@ -19,6 +19,9 @@ final class PastVersions {
     /** No walk along the chain is longer. */
     private static final int LONGEST_WALK = 8;
 
+    /** Up to the size of a block of RocksDB's files, one value costs as much to read as another. */
+    private static final int DEAR_VALUE_BYTES = 8 << 10;
+
     private final KvDatabase db;
     private final ReadOptions at;
     private final ReadBuffers buffers;
@@ -36,7 +39,7 @@ final class PastVersions {
      * @param version that of the put
      */
     static boolean isEntered(long version, int valueLength) {
-        return version % LONGEST_WALK == 0 || valueLength > Records.MAX_INLINE_VALUE_BYTES;
+        return version % LONGEST_WALK == 0 || valueLength > DEAR_VALUE_BYTES;
     }
 
     /**
