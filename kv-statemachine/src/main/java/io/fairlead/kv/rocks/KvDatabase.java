@@ -1,10 +1,13 @@
 package io.fairlead.kv.rocks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.fairlead.kv.KvOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -41,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class KvDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(KvDatabase.class);
     private static final Family[] FAMILIES = Family.values();
+    private static final int TEN_YEARS_IN_SECONDS = 10 * 365 * 24 * 60 * 60;
 
     static {
         NativeLibrary.load();
@@ -111,7 +115,7 @@ public final class KvDatabase {
         if (family == Family.KEY) {
             table.setFilterPolicy(filter);
         }
-        return own(new ColumnFamilyOptions())
+        return own(family == Family.REV ? writtenOnce() : new ColumnFamilyOptions())
                 .setTableFormatConfig(table)
                 // A key that is new is looked for first, which would be a walk through every memory table.
                 .setMemtableWholeKeyFiltering(family == Family.KEY)
@@ -122,6 +126,16 @@ public final class KvDatabase {
                 .setTargetFileSizeBase(32L << 20)
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setCompressionType(CompressionType.NO_COMPRESSION);
+    }
+
+    /**
+     * For a family whose keys come in their order, so that its files can sink to the last level as they are. RocksDB would write
+     * each of them anew there as soon as a view is given up, in case that has kept something from being deleted.
+     */
+    private static ColumnFamilyOptions writtenOnce() {
+        Properties withoutSetter = new Properties();
+        withoutSetter.setProperty("bottommost_file_compaction_delay", Integer.toString(TEN_YEARS_IN_SECONDS));
+        return requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter));
     }
 
     /** Where the files are. */

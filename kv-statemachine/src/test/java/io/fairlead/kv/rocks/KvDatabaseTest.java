@@ -1,0 +1,50 @@
+package io.fairlead.kv.rocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.kv.KvOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What RocksDB does by itself with the store's files. */
+class KvDatabaseTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void a_file_of_changes_is_not_written_again_when_a_view_is_given_up() throws IOException {
+        KvDatabase db = KvDatabase.open(directory, KvOptions.defaults());
+        try {
+            change(db, 1);
+            db.flush(true);
+            List<Path> written = tableFiles();
+            change(db, 2);
+
+            db.releaseSnapshot(db.snapshot());
+
+            // In the order in which a compaction passes through them.
+            assertThat(db.property("rocksdb.compaction-pending")).isZero();
+            assertThat(db.property("rocksdb.num-running-compactions")).isZero();
+            assertThat(tableFiles()).hasSize(1).isEqualTo(written);
+        } finally {
+            db.release();
+        }
+    }
+
+    private static void change(KvDatabase db, int revision) {
+        BatchBuffer batch = db.newBatch();
+        batch.put(Family.REV, new byte[] {(byte) revision}, new byte[100]);
+        db.write(batch);
+    }
+
+    private List<Path> tableFiles() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".sst")).toList();
+        }
+    }
+}
