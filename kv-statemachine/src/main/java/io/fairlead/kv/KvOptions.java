@@ -11,9 +11,14 @@ package io.fairlead.kv;
  */
 public record KvOptions(
         long blockCacheBytes, long memtableBytes, long keyCacheBytes, int compactionBatch, int compactionPauseMillis) {
+    /** All members compact at the same moment: in small steps, which a write that meets one hardly feels. */
+    private static final int COMPACTION_BATCH = 200;
+
+    private static final int COMPACTION_PAUSE_MILLIS = 2;
+
     /** Suits a server that has 600 MiB for a million keys. */
     public static KvOptions defaults() {
-        return new KvOptions(64L << 20, 16L << 20, 64L << 20, 1000, 10);
+        return new KvOptions(64L << 20, 16L << 20, 64L << 20, COMPACTION_BATCH, COMPACTION_PAUSE_MILLIS);
     }
 
     /**
@@ -25,7 +30,7 @@ public record KvOptions(
                 maxBytes / 4,
                 Math.max(4L << 20, Math.min(maxBytes / 16, 16L << 20)), // larger ones are slower to write into
                 Math.min(maxBytes / 4, 256L << 20),
-                1000,
-                10);
+                COMPACTION_BATCH,
+                COMPACTION_PAUSE_MILLIS);
     }
 }
