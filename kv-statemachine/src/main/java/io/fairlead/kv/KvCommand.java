@@ -1,6 +1,7 @@
 package io.fairlead.kv;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -23,6 +24,7 @@ import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.txn.Txns;
 import io.fairlead.kv.wire.InPlace;
 import io.fairlead.kv.wire.MalformedMessageException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -129,7 +131,15 @@ public final class KvCommand {
 
     /** Makes a command of a request. */
     public static ByteBuffer encode(Kind kind, Origin origin, MessageLite request) {
-        return encode(kind, origin, request.toByteArray());
+        int length = request.getSerializedSize();
+        ByteBuffer command = envelope(kind, origin, length);
+        try {
+            request.writeTo(
+                    CodedOutputStream.newInstance(command.array(), command.arrayOffset() + command.position(), length));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("a request is longer than it says", e);
+        }
+        return command.rewind();
     }
 
     private static ByteBuffer envelope(Kind kind, Origin origin, int requestLength) {
