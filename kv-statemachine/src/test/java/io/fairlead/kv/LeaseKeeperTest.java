@@ -176,6 +176,23 @@ class LeaseKeeperTest {
     }
 
     @Test
+    void a_busy_follower_asks_the_leader_every_ten_milliseconds() {
+        grant(7, 30);
+        Member follower = cluster.member(2);
+        int before = follower.questions;
+        List<CompletableFuture<Long>> renewals = new ArrayList<>();
+
+        for (int i = 0; i < 2000; i++) {
+            renewals.add(follower.keeper.renew(7).toCompletableFuture());
+            cluster.pass(Duration.ofNanos(500_000));
+        }
+        cluster.pass(Duration.ofMillis(20));
+
+        assertThat(renewals).allMatch(renewal -> renewal.getNow(0L) == 30);
+        assertThat(follower.questions - before).isBetween(95, 105);
+    }
+
+    @Test
     void a_change_of_leader_lengthens_a_lease_by_an_election_timeout_and_never_shortens_it() {
         grant(7, 10);
         cluster.pass(Duration.ofSeconds(4));
@@ -393,6 +410,35 @@ class LeaseKeeperTest {
 
         assertThat(isThere(1) || isThere(5_000)).isFalse();
         assertThat(entriesOfKind(8)).isBetween(100L, 110L);
+    }
+
+    @Test
+    void many_leases_expire_more_slowly_while_others_write() {
+        int alone = millisToExpire(1_000, () -> {});
+        PutRequest put = PutRequest.newBuilder().setKey(bytes("a")).build();
+        int inCompany = millisToExpire(1_000, () -> propose(KvCommand.Kind.PUT, put));
+
+        assertThat(inCompany).isBetween(alone * 3 / 2, alone * 5 / 2);
+    }
+
+    /** From the end of the first of so many leases to that of the last. */
+    private int millisToExpire(int leases, Runnable eachMillisecond) {
+        for (int i = 1; i <= leases; i++) {
+            LeaseGrantRequest grant =
+                    LeaseGrantRequest.newBuilder().setID(i).setTTL(4).build();
+            propose(KvCommand.Kind.LEASE_GRANT, grant);
+        }
+        cluster.pass(SECOND);
+        long before = entriesOfKind(8);
+        while (entriesOfKind(8) == before) {
+            cluster.pass(Duration.ofMillis(1));
+        }
+        int millis = 0;
+        for (; entriesOfKind(8) < before + leases / 50 && millis < 10_000; millis++) {
+            eachMillisecond.run();
+            cluster.pass(Duration.ofMillis(1));
+        }
+        return millis;
     }
 
     @Test
