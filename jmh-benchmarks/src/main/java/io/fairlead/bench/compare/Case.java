@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * @param rate requests per second, 0 for as many as the clients manage
  * @param anyMember whether connections are spread over all members, whatever the comparison does
  * @param audience who watches meanwhile
- * @param unwatched the case with the same requests that nobody watches, if it is the events that count; otherwise empty
  */
 public record Case(
         String name,
@@ -36,8 +35,7 @@ public record Case(
         long keys,
         double rate,
         boolean anyMember,
-        Audience audience,
-        String unwatched) {
+        Audience audience) {
     /** How long a case is measured at most. */
     private static final Duration TIME = Duration.ofSeconds(10);
 
@@ -60,7 +58,7 @@ public record Case(
             new Case("put-100-on-100", Operation.PUT, 100, 100, 150_000, 60_000),
             new Case("get-100-on-100", Operation.GET, 100, 100, 100_000, 60_000),
             new Case("put-100-more-watchers", Operation.PUT, 100, 10, 20_000, 120_000)
-                    .watchedBy(new Audience(10_000, 10, true), ""),
+                    .watchedBy(new Audience(10_000, 10, true)),
             renewals("renew-more-leases", 1000, 10, 200_000, false).onKeys(10_000, 0),
             new Case("register", Operation.PUT, 30, 30, 30_000, 20_000),
             renewals("heartbeat", 100, 100, 100_000, false).onKeys(10_000, 0),
@@ -74,61 +72,29 @@ public record Case(
             new Case("put-one-key-busy", Operation.PUT, 100, 10, 60_000, 40_000).onKeys(1, 0),
             new Case("watch-100-busy", Operation.PUT, 100, 10, 40_000, 40_000)
                     .onKeys(1, 0)
-                    .watchedBy(new Audience(100, 10, false), "put-one-key-busy"),
+                    .watchedBy(new Audience(100, 10, false)),
             new Case("put-100-watchers", Operation.PUT, 100, 10, 100_000, 120_000)
-                    .watchedBy(new Audience(1000, 10, true), ""),
+                    .watchedBy(new Audience(1000, 10, true)),
             new Case("put-one-key", Operation.PUT, 10, 1, 20_000, 8_000).onKeys(1, 400),
             new Case("watch-100", Operation.PUT, 10, 1, 20_000, 8_000)
                     .onKeys(1, 400)
-                    .watchedBy(new Audience(100, 10, false), "put-one-key"));
+                    .watchedBy(new Audience(100, 10, false)));
 
     private Case(String name, Operation operation, int clients, int connections, long warmUpOps, long ops) {
-        this(name, operation, clients, connections, warmUpOps, ops, 0, 0, false, Audience.NONE, "");
+        this(name, operation, clients, connections, warmUpOps, ops, 0, 0, false, Audience.NONE);
     }
 
     private static Case renewals(String name, int clients, int connections, long warmUpOps, boolean anyMember) {
         return new Case(
-                name,
-                Operation.RENEW,
-                clients,
-                connections,
-                warmUpOps,
-                300_000,
-                clients,
-                0,
-                anyMember,
-                Audience.NONE,
-                "");
+                name, Operation.RENEW, clients, connections, warmUpOps, 300_000, clients, 0, anyMember, Audience.NONE);
     }
 
     private Case onKeys(long count, double perSecond) {
-        return new Case(
-                name,
-                operation,
-                clients,
-                connections,
-                warmUpOps,
-                ops,
-                count,
-                perSecond,
-                anyMember,
-                audience,
-                unwatched);
+        return new Case(name, operation, clients, connections, warmUpOps, ops, count, perSecond, anyMember, audience);
     }
 
-    private Case watchedBy(Audience watchers, String sameWithoutThem) {
-        return new Case(
-                name,
-                operation,
-                clients,
-                connections,
-                warmUpOps,
-                ops,
-                keys,
-                rate,
-                anyMember,
-                watchers,
-                sameWithoutThem);
+    private Case watchedBy(Audience watchers) {
+        return new Case(name, operation, clients, connections, warmUpOps, ops, keys, rate, anyMember, watchers);
     }
 
     /** The cases of a comparison that does not say which. */
@@ -143,7 +109,7 @@ public record Case(
 
     /** What warms members up for a case with a rate, at which that would take minutes: the same from one client without a pause. */
     Case hurried() {
-        return new Case(name, operation, 1, 1, warmUpOps, 1, keys, 0, anyMember, audience, unwatched);
+        return new Case(name, operation, 1, 1, warmUpOps, 1, keys, 0, anyMember, audience);
     }
 
     /** Tells if this case needs leases or watches as etcd has them. */
@@ -151,9 +117,14 @@ public record Case(
         return (FURTHER.contains(this) && operation != Operation.CREATE) || operation == Operation.TXN;
     }
 
-    /** This case, after the one that it is compared with if there is such. */
-    Stream<Case> withUnwatched() {
-        return unwatched.isEmpty() ? Stream.of(this) : Stream.of(of(unwatched), this);
+    /** A quarter of this case, for members that it has warmed up. */
+    Case briefly() {
+        return new Case(name, operation, clients, connections, ops / 20, ops / 4, keys, rate, anyMember, audience);
+    }
+
+    /** The same requests when nobody watches. */
+    Case unwatched() {
+        return watchedBy(Audience.NONE);
     }
 
     /**

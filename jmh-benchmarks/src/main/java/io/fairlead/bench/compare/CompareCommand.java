@@ -90,11 +90,7 @@ public final class CompareCommand implements Callable<Integer> {
         }
         List<Case> chosen = cases.isEmpty()
                 ? Case.usual()
-                : cases.stream()
-                        .map(Case::of)
-                        .flatMap(Case::withUnwatched)
-                        .distinct()
-                        .toList();
+                : cases.stream().map(Case::of).distinct().toList();
         Comparison.Settings settings = new Comparison.Settings(group.members(), valueBytes, keySpace, scale, anyMember);
         try (EventLoops loops = new EventLoops(1)) {
             Comparison comparison = new Comparison(

@@ -1,5 +1,6 @@
 package io.fairlead.bench.compare;
 
+import io.fairlead.bench.load.Audience;
 import io.fairlead.bench.load.LoadResult;
 import io.fairlead.bench.load.LoadRun;
 import io.fairlead.bench.measure.DiskProbe;
@@ -15,6 +16,7 @@ import java.util.Locale;
 
 /** Runs products in turn, round by round, so that a machine that changes its mind hits all of them. */
 final class Comparison {
+    private static final int TURNS = 7;
     private static final long RECOVERY_MILLIS = 120_000;
 
     private final EventLoopGroup group;
@@ -77,13 +79,14 @@ final class Comparison {
                 if (test.isEtcdOnly() && product instanceof ZooKeeper) {
                     continue;
                 }
-                Outcome outcome = measure(product, cluster, test, round);
-                outcomes.add(outcomes.stream()
-                        .filter(other -> other.test().equals(test.unwatched()))
-                        .findFirst()
-                        .map(outcome::perEvent)
-                        .orElse(outcome));
-                progress.println(outcomes.get(outcomes.size() - 1).describe());
+                if (test.rate() > 0) {
+                    run(product, cluster, test.hurried());
+                }
+                Outcome outcome = test.audience().equals(Audience.NONE)
+                        ? measure(product, cluster, test, round)
+                        : measureWatched(product, cluster, test, round);
+                outcomes.add(outcome);
+                progress.println(outcome.describe());
             }
         }
         return outcomes;
@@ -109,11 +112,24 @@ final class Comparison {
         }
     }
 
+    /**
+     * What watchers cost is a difference, and smaller than that between one minute of a machine and the next. So the same requests
+     * take short turns with and without them.
+     */
+    private Outcome measureWatched(Product product, Cluster cluster, Case test, int round)
+            throws IOException, InterruptedException {
+        run(product, cluster, test);
+        Turns turns = new Turns();
+        for (int i = 0; i < TURNS; i++) {
+            turns.add(
+                    measure(product, cluster, test.briefly().unwatched(), round),
+                    measure(product, cluster, test.briefly(), round));
+        }
+        return test.audience().elsewhere() ? turns.perRequest() : turns.perEvent();
+    }
+
     private Outcome measure(Product product, Cluster cluster, Case test, int round)
             throws IOException, InterruptedException {
-        if (test.rate() > 0) {
-            run(product, cluster, test.hurried());
-        }
         double before = probe.syncsPerSecond();
         LoadResult result = run(product, cluster, test);
         double after = probe.syncsPerSecond();

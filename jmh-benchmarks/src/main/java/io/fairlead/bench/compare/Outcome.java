@@ -105,7 +105,7 @@ public record Outcome(String product, String test, int round, Map<String, Double
     String describe() {
         return String.format(
                 Locale.ROOT,
-                "  %-17s %9s ops/s  %7s us CPU/op  p50 %8s us  p99 %8s us  %6s MiB  errors %.0f%s",
+                "  %-17s %9s ops/s  %7s us CPU/op  p50 %8s us  p99 %8s us  %6s MiB  errors %.0f%s%s",
                 test,
                 text("%,.0f", value(OPS)),
                 text("%.1f", value(CPU)),
@@ -113,6 +113,7 @@ public record Outcome(String product, String test, int round, Map<String, Double
                 text("%,.0f", value(P99)),
                 text("%,.0f", value(RSS)),
                 value("errors"),
+                values.containsKey(Turns.UNWATCHED_CPU) ? text("  unwatched %.1f us", value(Turns.UNWATCHED_CPU)) : "",
                 throttled ? "  throttled disk" : "");
     }
 

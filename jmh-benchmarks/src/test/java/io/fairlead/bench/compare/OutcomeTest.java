@@ -25,10 +25,18 @@ class OutcomeTest {
     }
 
     @Test
-    void what_events_are_compared_with_runs_before_them() {
-        assertThat(Case.of("watch-100").withUnwatched())
-                .extracting(Case::name)
-                .containsExactly("put-one-key", "watch-100");
-        assertThat(Case.of("put-100").withUnwatched()).extracting(Case::name).containsExactly("put-100");
+    void a_turn_in_which_the_machine_changed_its_speed_does_not_count() {
+        Turns turns = new Turns();
+        turns.add(costing(1000), costing(1900));
+        turns.add(costing(1600), costing(1200));
+        turns.add(costing(1500), costing(1700));
+
+        assertThat(turns.perEvent().value(Outcome.CPU)).isEqualTo(2);
+        assertThat(turns.perRequest().value(Outcome.CPU)).isEqualTo(1700);
+        assertThat(turns.perRequest().value(Turns.UNWATCHED_CPU)).isEqualTo(1500);
+    }
+
+    private static Outcome costing(double cpu) {
+        return new Outcome("etcd", "watch-100", 1, Map.of(Outcome.CPU, cpu, "events_per_op", 100.0), false);
     }
 }
