@@ -3,7 +3,6 @@ package io.fairlead.server;
 import static io.fairlead.server.ProcessCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
 import java.io.IOException;
@@ -36,7 +35,6 @@ class DamagedStoreTest {
         cluster = new ProcessCluster(directory, 3);
         cluster.startAll();
         put("before");
-        assertThat(cluster.stop(1)).isZero();
     }
 
     @AfterEach
@@ -45,10 +43,13 @@ class DamagedStoreTest {
     }
 
     private void put(String value) throws Exception {
+        put("k", value + "-".repeat(2_000));
+    }
+
+    private void put(String prefix, String value) throws Exception {
         try (Client client = cluster.client(0)) {
-            ByteSequence large = bytes(value + "-".repeat(2_000));
             for (int i = 0; i < KEYS; i++) {
-                client.getKVClient().put(bytes("k" + i), large).get(60, TimeUnit.SECONDS);
+                client.getKVClient().put(bytes(prefix + i), bytes(value)).get(60, TimeUnit.SECONDS);
             }
         }
     }
@@ -95,6 +96,7 @@ class DamagedStoreTest {
 
     @Test
     void what_cannot_be_read_is_fetched_from_the_others() throws Exception {
+        assertThat(cluster.stop(1)).isZero();
         damageValues();
 
         cluster.start(1);
@@ -104,16 +106,17 @@ class DamagedStoreTest {
         assertThat(cluster.stop(1)).isZero();
     }
 
-    /** RocksDB writes no more once it has failed to rewrite a file. */
+    /**
+     * RocksDB writes no more once it has failed to rewrite a file. It rewrites that of the keys soon after a start, and small values
+     * stand there with their keys; nobody reads these.
+     */
     @Test
     void a_member_that_cannot_write_on_is_refilled() throws Exception {
+        put("small", "-".repeat(1_000));
+        assertThat(cluster.stop(1)).isZero();
         damageValues();
         cluster.start(1);
-        cluster.awaitServing(1);
 
-        try (Client client = cluster.client(1)) {
-            var unused = client.getMaintenanceClient().defragmentMember(cluster.clientUrl(1));
-        }
         put("after");
         awaitAll("after");
         assertThat(cluster.logFile(1)).content().contains("refilled by the other members");
@@ -122,6 +125,7 @@ class DamagedStoreTest {
 
     @Test
     void a_store_that_cannot_be_opened_is_replaced() throws Exception {
+        assertThat(cluster.stop(1)).isZero();
         for (Path file : files("MANIFEST-.*")) {
             Files.write(file, new byte[10]);
         }
@@ -136,6 +140,7 @@ class DamagedStoreTest {
     /** The others have no leader without this one, so what is left of its store may be needed. */
     @Test
     void one_that_the_others_need_keeps_what_it_has() throws Exception {
+        assertThat(cluster.stop(1)).isZero();
         assertThat(cluster.stop(2)).isZero();
         for (Path file : files("MANIFEST-.*")) {
             Files.write(file, new byte[10]);
