@@ -177,14 +177,19 @@ class LogFaultsTest {
         log.sync();
         long operations = crashes.operations();
         long writes = crashes.writes();
-        long bytes = crashes.writtenBytes();
+        long bytes = log.sizeBytes();
+        long written = crashes.writtenBytes();
         for (int batch = 0; batch < 100; batch++) {
             log.append(entries(2 + batch * 5, 5, 20));
             log.sync();
         }
         assertThat(crashes.writes() - writes).isEqualTo(100);
         assertThat(crashes.operations() - operations).as("writes and syncs").isEqualTo(200);
-        assertThat(crashes.writtenBytes() - bytes).isEqualTo(100 * (36 + 5 * (Entry.HEADER_BYTES + 20)));
+        long batches = 100 * (36 + 5 * (Entry.HEADER_BYTES + 20));
+        assertThat(log.sizeBytes() - bytes).isEqualTo(batches);
+        assertThat(crashes.writtenBytes() - written)
+                .as("with the zeros that fill each block up once")
+                .isBetween(batches, 2 * batches + 4096);
     }
 
     @Test
