@@ -32,11 +32,11 @@ final class LogState {
         EntryId reset = write.reset();
         EntryId prev = reset == null ? last : reset;
         if (write.truncateFrom() != 0) {
-            if (write.truncateFrom() <= beforeFirst.index() || write.truncateFrom() > prev.index() + 1) {
-                return "a truncation from entry " + write.truncateFrom() + " in a log from " + beforeFirst + " to "
-                        + prev;
+            EntryId start = reset == null ? beforeFirst : reset;
+            if (write.truncateFrom() <= start.index() || write.truncateFrom() > prev.index() + 1) {
+                return "a truncation from entry " + write.truncateFrom() + " in a log from " + start + " to " + prev;
             }
-            prev = new EntryId(termAt(write.truncateFrom() - 1), write.truncateFrom() - 1);
+            prev = reset == null ? new EntryId(termAt(write.truncateFrom() - 1), write.truncateFrom() - 1) : reset;
         }
         List<Entry> entries = write.entries();
         long term = prev.term();

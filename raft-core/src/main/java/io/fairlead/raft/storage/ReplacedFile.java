@@ -70,6 +70,9 @@ public final class ReplacedFile {
 
     /** Replaces what was written before; durable when this returns. */
     public void write(ByteBuffer body) throws IOException {
+        if (body.remaining() > MAX_BYTES - HEADER_BYTES) {
+            throw new IOException(path + " cannot have " + body.remaining() + " bytes: it would be taken for damaged");
+        }
         ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + body.remaining());
         content.putInt(magic).putInt(crc(body)).put(body.duplicate()).flip();
         disk.createDirectories(directory);

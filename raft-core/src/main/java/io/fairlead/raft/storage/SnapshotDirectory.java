@@ -264,6 +264,9 @@ public final class SnapshotDirectory implements SnapshotStore {
                 throw new IOException("snapshot " + Long.toHexString(meta.id()) + " arrived damaged: " + arrived
                         + " of " + meta.sizeBytes() + " bytes, or another checksum; thrown away");
             }
+            if (file.size() > written) {
+                file.truncate(written); // What an earlier fetch had left.
+            }
             publishAs(meta, syncing);
         }
 
@@ -335,8 +338,10 @@ public final class SnapshotDirectory implements SnapshotStore {
                     }
                     return -1;
                 }
-                int count = file.read(ByteBuffer.wrap(target, offset, wanted), at);
-                if (count < 0) {
+                int count = WholeReads.read(
+                                file, ByteBuffer.wrap(target, offset, wanted).slice(), at)
+                        .limit();
+                if (count == 0) {
                     throw new EOFException("snapshot " + path(meta.id(), DATA) + " ends at " + at + " of "
                             + meta.sizeBytes() + " bytes");
                 }

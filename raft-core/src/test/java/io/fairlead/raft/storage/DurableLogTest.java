@@ -212,6 +212,9 @@ class DurableLogTest {
                 .isThrownBy(() -> log.append(new Write(null, 10, List.of(), null)))
                 .withMessageContaining("a truncation from entry 10");
         assertThatIllegalArgumentException()
+                .isThrownBy(() -> log.append(new Write(new EntryId(3, 20), 20, List.of(), null)))
+                .withMessageContaining("a truncation from entry 20");
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> log.append(entries(entry(2, 11, 1))))
                 .withMessageContaining("behind entry");
     }
@@ -518,6 +521,19 @@ class DurableLogTest {
                 written = Math.max(written, end);
             }
         }
+    }
+
+    @Test
+    void a_small_file_is_not_replaced_by_one_that_is_too_large_to_be_read() throws IOException {
+        ReplacedFile file = new ReplacedFile(disk, "", "small", 1);
+        ByteBuffer largest = ByteBuffer.allocate((16 << 20) - 8);
+        file.write(largest);
+
+        assertThatIOException()
+                .isThrownBy(() -> file.write(ByteBuffer.allocate(largest.capacity() + 1)))
+                .withMessageContaining("small cannot have");
+
+        assertThat(file.read().orElseThrow().remaining()).isEqualTo(largest.capacity());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.spi.SnapshotStore.Incoming;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.zip.CRC32C;
@@ -73,6 +74,34 @@ class FetchedSnapshotTest {
         disk.losePower();
         assertThat(open().latest()).contains(meta(1));
         assertThat(disk.list("snapshots")).containsExactly("0000000000000001.data", "0000000000000001.meta");
+    }
+
+    @Test
+    void what_was_left_behind_its_end_is_no_part_of_a_snapshot() throws IOException {
+        SnapshotDirectory snapshots = open();
+        disk.put(PART, new byte[STATE.length + 1]);
+
+        try (Incoming incoming = snapshots.receive(meta(1))) {
+            fetch(incoming, STATE.length);
+            incoming.publish();
+        }
+
+        disk.losePower();
+        assertThat(open().latest()).contains(meta(1));
+    }
+
+    @Test
+    void a_read_that_brings_nothing_adds_nothing_to_a_snapshot() throws IOException {
+        SnapshotDirectory snapshots = open();
+        try (Incoming incoming = snapshots.receive(meta(1))) {
+            fetch(incoming, STATE.length);
+            incoming.publish();
+        }
+
+        try (InputStream stream = snapshots.open(meta(1))) {
+            disk.readsNothingOnce();
+            assertThat(stream.read()).isEqualTo(STATE[0] & 0xFF).isNotZero();
+        }
     }
 
     @Test
