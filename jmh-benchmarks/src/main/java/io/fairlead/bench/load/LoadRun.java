@@ -29,6 +29,9 @@ public final class LoadRun {
     private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
     private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(10);
 
+    /** A run that only successes would end is given up when each client has failed so often, for some 5 s, and none has had one. */
+    private static final long MOST_FAILURES = 500;
+
     private final EventLoopGroup group;
     private final Function<Workload, SessionFactory> factories;
     private final Function<Workload, SessionFactory> watcherFactories;
@@ -155,7 +158,13 @@ public final class LoadRun {
                 ? Long.MAX_VALUE
                 : start + plan.duration().toNanos();
         long wanted = plan.ops() > 0 ? plan.ops() : Long.MAX_VALUE;
-        while (sum(lanes, Driver::measured) < wanted && System.nanoTime() < deadline && !over.getAsBoolean()) {
+        long hopeless = plan.duration().isZero()
+                ? sum(lanes, Driver::answered) + MOST_FAILURES * plan.clients()
+                : Long.MAX_VALUE;
+        while (sum(lanes, Driver::measured) < wanted
+                && (sum(lanes, Driver::measured) > 0 || sum(lanes, Driver::answered) < hopeless)
+                && System.nanoTime() < deadline
+                && !over.getAsBoolean()) {
             TimeUnit.MILLISECONDS.sleep(1);
         }
         long completed = sum(lanes, Driver::measured);
