@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.FakeCluster.Member;
+import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.lease.TimeToLive;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
@@ -190,6 +191,19 @@ class LeaseKeeperTest {
 
         assertThat(renewals).allMatch(renewal -> renewal.getNow(0L) == 30);
         assertThat(follower.questions - before).isBetween(95, 105);
+    }
+
+    @Test
+    void a_busy_leader_lets_renewals_wait_for_nothing_but_a_quorum() {
+        grant(7, 30);
+        LeaseKeeper leader = cluster.member(1).keeper;
+
+        for (int i = 0; i < 300; i++) {
+            List<CompletableFuture<Long>> renewals = List.of(
+                    leader.renew(7).toCompletableFuture(), leader.renew(7).toCompletableFuture());
+            cluster.pass(Duration.ofMillis(2));
+            assertThat(renewals).allMatch(renewal -> renewal.getNow(0L) == 30);
+        }
     }
 
     @Test

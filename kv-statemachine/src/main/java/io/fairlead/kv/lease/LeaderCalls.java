@@ -33,7 +33,7 @@ final class LeaderCalls {
     static final int MAX_CALLS = 200_000;
 
     /**
-     * The shortest time from one question to the next, unless this member answers alone. Each costs members some wake-ups,
+     * The shortest time from one question that takes other members to the next. Each costs members some wake-ups,
      * which are most of what a renewal costs; and nobody renews a lease of seconds for milliseconds.
      */
     private static final long GATHER_NANOS = 2_000_000;
@@ -147,7 +147,8 @@ final class LeaderCalls {
         watchTime();
         long now = clock.nanoTime();
         long early = nextAskNanos - now;
-        if (early > 0 && !way.isLocal()) {
+        boolean isLocal = way.isLocal();
+        if (early > 0 && !isLocal) {
             gathers = true;
             worker.schedule(early, () -> {
                 gathers = false;
@@ -158,7 +159,9 @@ final class LeaderCalls {
         List<Call> calls = new ArrayList<>();
         take(rests ? new ArrayDeque<>() : again, calls);
         take(arrived, calls);
-        nextAskNanos = now + (calls.size() > 1 ? BUSY_GATHER_NANOS : GATHER_NANOS);
+        if (!isLocal) {
+            nextAskNanos = now + (calls.size() > 1 ? BUSY_GATHER_NANOS : GATHER_NANOS);
+        }
         if (!calls.isEmpty()) {
             asked = calls;
             var unused = way.ask(Question.encode(calls)).handle((answer, failure) -> {
