@@ -73,7 +73,7 @@ final class EtcdLike implements Product {
     }
 
     /**
-     * The one of these two that is called so.
+     * The one of these two that is called so, or the etcd at a path.
      *
      * @throws IllegalArgumentException if there is none
      */
@@ -81,7 +81,13 @@ final class EtcdLike implements Product {
         return switch (name) {
             case "fairlead" -> fairlead(home, moreFlags);
             case "etcd" -> etcd(moreFlags);
-            default -> throw new IllegalArgumentException("unknown product '" + name + "', expected fairlead or etcd");
+            default -> {
+                if (!name.contains("/")) {
+                    throw new IllegalArgumentException(
+                            "unknown product '" + name + "', expected fairlead, etcd or the path of an etcd");
+                }
+                yield etcd(moreFlags).at(Path.of(name));
+            }
         };
     }
 

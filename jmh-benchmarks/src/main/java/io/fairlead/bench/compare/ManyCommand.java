@@ -24,7 +24,7 @@ public final class ManyCommand implements Callable<Integer> {
             names = "--product",
             split = ",",
             defaultValue = "fairlead,etcd",
-            description = "fairlead, etcd, or both in turn (default: ${DEFAULT-VALUE}).")
+            description = "fairlead, etcd, the path of an etcd, or several in turn (default: ${DEFAULT-VALUE}).")
     private List<String> names = new ArrayList<>();
 
     @Mixin
@@ -95,7 +95,11 @@ public final class ManyCommand implements Callable<Integer> {
             }
         }
         List<String> steps = outcomes.stream().map(Outcome::test).distinct().toList();
-        new ComparisonTable(new Medians(outcomes), "fairlead", names).print(steps, System.out);
+        new ComparisonTable(
+                        new Medians(outcomes),
+                        "fairlead",
+                        products.stream().map(Product::name).toList())
+                .print(steps, System.out);
         group.write(numbers(products, crowd, outcomes));
         return 0;
     }
