@@ -64,7 +64,7 @@ public record Case(
             renewals("heartbeat", 100, 100, 100_000, false).onKeys(10_000, 0),
             new Case("fetch", Operation.GET, 4, 4, 3_000, 5_000),
             new Case("create-100", Operation.CREATE, 100, 10, 150_000, 100_000),
-            renewals("renew-100", 100, 10, 500_000, true),
+            renewals("renew-100", 100, 10, 3_000_000, true), // of which a follower sees one in forty
             renewals("renew-100-leader", 100, 10, 200_000, false),
             renewals("renew-1000", 1000, 100, 200_000, true),
             renewals("renew-1000-leader", 1000, 100, 200_000, false),
