@@ -7,7 +7,7 @@ package io.fairlead.kv;
  * @param memtableBytes size of a memory table of each of the two large column families; a flush starts when one is full
  * @param keyCacheBytes memory for what puts must know of keys that were written lately, 40 bytes each
  * @param compactionBatch how many versions are deleted at a time behind a compaction
- * @param compactionPauseMillis how long to rest after each batch
+ * @param compactionPauseMillis how long to rest after each batch; up to ten times as long after a slow one
  */
 public record KvOptions(
         long blockCacheBytes, long memtableBytes, long keyCacheBytes, int compactionBatch, int compactionPauseMillis) {

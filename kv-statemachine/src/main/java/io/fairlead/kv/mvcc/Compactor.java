@@ -31,6 +31,9 @@ public final class Compactor {
     /** The part of a store that is not worth it even if there is no other room. */
     private static final int NEXT_TO_NOTHING = 50;
 
+    private static final int RESTS_A_STEP = 4;
+    private static final int MOST_PAUSES = 10;
+
     private static final long READERS_END_MILLIS = 1_000;
     private static final byte[] PROGRESS = "compaction".getBytes(StandardCharsets.US_ASCII);
 
@@ -40,6 +43,8 @@ public final class Compactor {
     private final ScheduledExecutorService executor;
     private final CompletionFloor finished = new CompletionFloor();
     private long deletedBytes;
+    private long averageBytes;
+    private long restedFrom;
     private volatile long leavingBytes;
     private volatile boolean closed;
 
@@ -60,11 +65,14 @@ public final class Compactor {
     /** Starts deleting what is unreadable once {@code revision} is compacted, which is committed. */
     public void request(long revision) {
         if (revision > finished.value()) {
-            executor.execute(() -> step(revision));
+            executor.execute(() -> {
+                averageBytes = db.sizeBytes() / Math.max(1, db.property("rocksdb.estimate-num-keys"));
+                step(revision);
+            });
         }
     }
 
-    /** Completes when everything behind a compaction is gone. */
+    /** Completes when everything behind a compaction is gone; fails if the work ends before. */
     public CompletableFuture<Void> compacted(long revision) {
         return finished.reached(revision);
     }
@@ -96,6 +104,7 @@ public final class Compactor {
             Thread.currentThread().interrupt();
         }
         db.release();
+        finished.fail(new IllegalStateException("the store was closed or replaced"));
     }
 
     private void step(long target) {
@@ -103,11 +112,14 @@ public final class Compactor {
             return;
         }
         try {
+            long beganNanos = System.nanoTime();
+            long ofOthers = db.newestSequence() - restedFrom;
             long reached = deleteSome(finished.value(), target);
+            restedFrom = db.newestSequence();
             finished.reach(reached);
             if (reached < target) {
-                var unused =
-                        executor.schedule(() -> step(target), options.compactionPauseMillis(), TimeUnit.MILLISECONDS);
+                long rest = restNanos(System.nanoTime() - beganNanos, ofOthers);
+                var unused = executor.schedule(() -> step(target), rest, TimeUnit.NANOSECONDS);
             } else if (deletedBytes > Math.max(LITTLE_BYTES, db.sizeBytes() / 4)) {
                 rewrite();
             }
@@ -115,7 +127,20 @@ public final class Compactor {
             if (!closed) {
                 LOG.error("compaction stopped target={}", target, e);
             }
+            finished.fail(e);
         }
+    }
+
+    /**
+     * A step takes longer where processors or the disk are short, and then others need them most. But it has to keep ahead of them.
+     *
+     * @param ofOthers how many records were written during the last rest
+     */
+    private long restNanos(long tookNanos, long ofOthers) {
+        long least = TimeUnit.MILLISECONDS.toNanos(options.compactionPauseMillis());
+        return ofOthers > options.compactionBatch() / 2
+                ? least
+                : Math.max(least, Math.min(RESTS_A_STEP * tookNanos, MOST_PAUSES * least));
     }
 
     private void rewrite() {
@@ -148,7 +173,6 @@ public final class Compactor {
         long done = from;
         boolean isLast = true;
         boolean isMuch = false;
-        long averageBytes = db.sizeBytes() / Math.max(1, db.property("rocksdb.estimate-num-keys"));
         StoredVersion change = new StoredVersion();
         try (RocksIterator changes = db.iterator(Family.REV, null)) {
             for (changes.seek(Records.revisionKey(Math.max(from, 0), 0)); db.isValid(changes); changes.next()) {

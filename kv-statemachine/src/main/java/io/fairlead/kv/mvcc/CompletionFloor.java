@@ -41,5 +41,15 @@ final class CompletionFloor {
         }
     }
 
+    /** Those who wait now would wait in vain. */
+    void fail(RuntimeException why) {
+        List<Waiting> all;
+        synchronized (this) {
+            all = List.copyOf(waiting);
+            waiting.clear();
+        }
+        all.forEach(one -> one.future.completeExceptionally(why));
+    }
+
     private record Waiting(long number, CompletableFuture<Void> future) {}
 }
