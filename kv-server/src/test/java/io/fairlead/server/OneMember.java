@@ -64,6 +64,10 @@ final class OneMember implements AutoCloseable {
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
+    Server server() {
+        return server;
+    }
+
     @Override
     public void close() {
         server.close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AlarmResponse;
@@ -20,6 +21,11 @@ import io.fairlead.kv.proto.MemberListRequest;
 import io.fairlead.kv.proto.MemberListResponse;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -94,6 +100,40 @@ class UpkeepTest {
         return calls.call("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance())
                 .getHeader()
                 .getRevision();
+    }
+
+    @Test
+    void a_physical_compaction_is_answered_when_the_versions_are_gone(@TempDir Path data) throws Exception {
+        try (OneMember member = new OneMember(data);
+                Calls calls = new Calls(member.port())) {
+            TxnRequest.Builder puts = TxnRequest.newBuilder();
+            for (int i = 0; i < 100; i++) {
+                puts.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("k" + i));
+            }
+            for (int i = 0; i < 200; i++) {
+                calls.call("etcdserverpb.KV/Txn", puts.build(), TxnResponse.getDefaultInstance());
+            }
+            long revision = put(calls, 1);
+            CompactionRequest physical = CompactionRequest.newBuilder()
+                    .setRevision(revision)
+                    .setPhysical(true)
+                    .build();
+
+            calls.call("etcdserverpb.KV/Compact", physical, CompactionResponse.getDefaultInstance());
+
+            assertThat(member.server()
+                            .replica()
+                            .read(
+                                    Caller.SERVER,
+                                    Need.NOTHING,
+                                    Freshness.LOCAL,
+                                    Length.SHORT,
+                                    store -> store.compacted(revision).isDone()))
+                    .isCompletedWithValue(true);
+            assertThatThrownBy(() ->
+                            calls.call("etcdserverpb.KV/Compact", physical, CompactionResponse.getDefaultInstance()))
+                    .hasMessageContaining("required revision has been compacted");
+        }
     }
 
     @Test

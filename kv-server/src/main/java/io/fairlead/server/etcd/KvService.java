@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvRequests;
+import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.CompactionResponse;
@@ -24,6 +25,8 @@ import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** etcd's KV service: checks requests, and says which of them are long. */
@@ -69,7 +72,28 @@ final class KvService {
                 SERVICE + "Compact",
                 CompactionRequest.getDefaultInstance(),
                 CompactionResponse.getDefaultInstance(),
-                (caller, request, reply) -> write(caller, KvCommand.Kind.COMPACTION, request, Optional.empty(), reply));
+                this::compact);
+    }
+
+    private void compact(Caller caller, CompactionRequest request, Reply reply) {
+        CompletionStage<KvResult> applied = replica.write(caller, KvCommand.Kind.COMPACTION, request);
+        identity.answer(
+                request.getPhysical() ? applied.thenCompose(result -> whenDeleted(request, result)) : applied, reply);
+    }
+
+    /** The compaction stands whatever becomes of this member's store meanwhile. */
+    private CompletionStage<KvResult> whenDeleted(CompactionRequest request, KvResult result) {
+        if (result.isError()) {
+            return CompletableFuture.completedFuture(result);
+        }
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Freshness.LOCAL,
+                        Length.SHORT,
+                        store -> store.compacted(request.getRevision()))
+                .thenCompose(deleted -> deleted)
+                .handle((nothing, failure) -> result);
     }
 
     private void range(Caller caller, RangeRequest request, Reply reply) {
