@@ -174,7 +174,7 @@ public final class Compactor {
         boolean isLast = true;
         boolean isMuch = false;
         StoredVersion change = new StoredVersion();
-        try (RocksIterator changes = db.iterator(Family.REV, null)) {
+        try (RocksIterator changes = db.lastIterator(Family.REV)) {
             for (changes.seek(Records.revisionKey(Math.max(from, 0), 0)); db.isValid(changes); changes.next()) {
                 byte[] key = changes.key();
                 long main = Records.getLong(key, 0);

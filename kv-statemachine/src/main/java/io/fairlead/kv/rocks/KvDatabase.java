@@ -59,6 +59,7 @@ public final class KvDatabase {
     private final WriteOptions writeOptions;
     private final ReadOptions newest;
     private final ReadOptions persisted;
+    private final ReadOptions uncached;
     private volatile boolean obsolete;
     private volatile boolean isDamaged;
 
@@ -95,6 +96,7 @@ public final class KvDatabase {
         writeOptions = own(new WriteOptions()).setDisableWAL(true);
         newest = own(new ReadOptions());
         persisted = own(new ReadOptions()).setReadTier(ReadTier.PERSISTED_TIER);
+        uncached = own(new ReadOptions()).setFillCache(false);
     }
 
     /** Opens a database, or makes an empty one. */
@@ -192,6 +194,11 @@ public final class KvDatabase {
     /** Walks over a family; to be closed. */
     public RocksIterator iterator(Family family, @Nullable ReadOptions at) {
         return db.newIterator(handle(family), at == null ? newest : at);
+    }
+
+    /** Walks over what nobody will read again, and leaves the cache to what is; to be closed. */
+    public RocksIterator lastIterator(Family family) {
+        return iterator(family, uncached);
     }
 
     /** Tells if an iterator stands on a record; it may also have stopped for an error, which must not pass as the end. */
