@@ -18,6 +18,9 @@ import picocli.CommandLine.Option;
 /** {@code kvctl check}. */
 @Command(name = "check", description = "Tries whether a cluster can do what will be asked of it.")
 final class CheckCommands {
+    /** A check may have written millions of versions. */
+    private static final Duration LONGEST_COMPACTION = Duration.ofMinutes(10);
+
     private static final double ENOUGH = 0.9;
     private static final double SLOW_SECONDS = 0.5;
     private static final double UNSTEADY_SECONDS = 0.1;
@@ -155,7 +158,8 @@ final class CheckCommands {
                                     .setRevision(revision)
                                     .setPhysical(true)
                                     .build(),
-                            CompactionResponse.parser());
+                            CompactionResponse.parser(),
+                            LONGEST_COMPACTION);
             session.terminal().println("Compacted with revision " + revision);
         }
         if (defrag) {

@@ -82,7 +82,12 @@ final class Client implements AutoCloseable {
 
     /** Has any member change something; once at most. */
     <A> A write(String method, MessageLite request, Parser<A> answer) {
-        return call(method, request, answer, access.timeout().toNanos(), false);
+        return write(method, request, answer, Duration.ZERO);
+    }
+
+    /** The same for what takes so much longer than a command. */
+    <A> A write(String method, MessageLite request, Parser<A> answer, Duration longer) {
+        return call(method, request, answer, access.timeout().plus(longer).toNanos(), false);
     }
 
     /** Waits for what may take days. The same is asked again if a member is lost meanwhile, so it has to do no harm. */
