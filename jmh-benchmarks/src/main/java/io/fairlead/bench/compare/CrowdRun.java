@@ -15,6 +15,7 @@ import io.fairlead.bench.measure.ProcessUsage;
 import io.fairlead.bench.net.EventLoops;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,7 @@ final class CrowdRun {
     private static final long FIRST_LEASED = 10_000_000;
     private static final long FIRST_WATCHED = 20_000_000;
     private static final long FIRST_EXPIRING = 30_000_000;
+    private static final long COMPACTED = 100_000;
     private static final int WATCH_CONNECTIONS = 100;
     private static final long POLL_MILLIS = 100;
     private static final long CALM_SECONDS = 10;
@@ -78,7 +80,10 @@ final class CrowdRun {
             expire("expiry-each", written, each, new Workload.Leases(crowd.ttlSeconds(), 1));
             long together = each + crowd.expiring() - each % crowd.expiring(); // One lease has whole rows of keys.
             expire("expiry-one", written, together, new Workload.Leases(crowd.ttlSeconds(), crowd.expiring()));
-            disturb("compaction", written, this::compact);
+            // The first revisions are those of put-alone, which has written over all of them.
+            long compacted = Math.min(COMPACTED, crowd.warmUpOps() + crowd.ops());
+            disturb("compaction", written, () -> compact(leader -> Compaction.run(leader, compacted)));
+            disturb("compaction-all", written, () -> compact(Compaction::run));
             if (watchers.seen().lost() > 0) {
                 throw new IOException(watchers.seen().lost() + " watches were lost");
             }
@@ -196,10 +201,14 @@ final class CrowdRun {
         return new Span(seen.firstNanos(), seen.lastNanos());
     }
 
-    private Span compact() throws IOException, InterruptedException {
+    private interface Compacting {
+        void at(InetSocketAddress leader) throws IOException;
+    }
+
+    private Span compact(Compacting compacting) throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(CALM_SECONDS);
         long start = System.nanoTime();
-        Compaction.run(cluster.awaitLeader().client());
+        compacting.at(cluster.awaitLeader().client());
         return new Span(start, System.nanoTime());
     }
 

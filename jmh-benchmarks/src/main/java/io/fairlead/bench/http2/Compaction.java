@@ -14,8 +14,12 @@ public final class Compaction {
 
     /** Compacts up to the newest revision; returns when what is compacted has been deleted. */
     public static void run(InetSocketAddress member) throws IOException {
-        byte[] request =
-                new ProtoWriter().number(1, newestRevision(member)).number(2, 1).toByteArray();
+        run(member, newestRevision(member));
+    }
+
+    /** The same up to a revision. */
+    public static void run(InetSocketAddress member, long revision) throws IOException {
+        byte[] request = new ProtoWriter().number(1, revision).number(2, 1).toByteArray();
         UnaryCall.call(member, "/etcdserverpb.KV/Compact", request, PATIENCE);
     }
 
