@@ -65,10 +65,8 @@ public final class Compactor {
     /** Starts deleting what is unreadable once {@code revision} is compacted, which is committed. */
     public void request(long revision) {
         if (revision > finished.value()) {
-            executor.execute(() -> {
-                averageBytes = db.sizeBytes() / Math.max(1, db.property("rocksdb.estimate-num-keys"));
-                step(revision);
-            });
+            finished.resume();
+            executor.execute(() -> step(revision, true));
         }
     }
 
@@ -107,11 +105,14 @@ public final class Compactor {
         finished.fail(new IllegalStateException("the store was closed or replaced"));
     }
 
-    private void step(long target) {
+    private void step(long target, boolean isFirst) {
         if (closed || finished.value() >= target) {
             return;
         }
         try {
+            if (isFirst) {
+                averageBytes = db.sizeBytes() / Math.max(1, db.property("rocksdb.estimate-num-keys"));
+            }
             long beganNanos = System.nanoTime();
             long ofOthers = db.newestSequence() - restedFrom;
             long reached = deleteSome(finished.value(), target);
@@ -119,7 +120,7 @@ public final class Compactor {
             finished.reach(reached);
             if (reached < target) {
                 long rest = restNanos(System.nanoTime() - beganNanos, ofOthers);
-                var unused = executor.schedule(() -> step(target), rest, TimeUnit.NANOSECONDS);
+                var unused = executor.schedule(() -> step(target, false), rest, TimeUnit.NANOSECONDS);
             } else if (deletedBytes > Math.max(LITTLE_BYTES, db.sizeBytes() / 4)) {
                 rewrite();
             }

@@ -3,6 +3,7 @@ package io.fairlead.kv.mvcc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A number that only grows, and those who wait until it has reached theirs.
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 final class CompletionFloor {
     private final List<Waiting> waiting = new ArrayList<>();
     private long value = Long.MIN_VALUE;
+    private @Nullable RuntimeException failure;
 
     synchronized long value() {
         return value;
@@ -20,6 +22,9 @@ final class CompletionFloor {
     CompletableFuture<Void> reached(long number) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         synchronized (this) {
+            if (value < number && failure != null) {
+                return CompletableFuture.failedFuture(failure);
+            }
             if (value < number) {
                 waiting.add(new Waiting(number, future));
                 return future;
@@ -41,14 +46,20 @@ final class CompletionFloor {
         }
     }
 
-    /** Those who wait now would wait in vain. */
+    /** Whoever waits, now or before {@link #resume}, would wait in vain. */
     void fail(RuntimeException why) {
         List<Waiting> all;
         synchronized (this) {
+            failure = why;
             all = List.copyOf(waiting);
             waiting.clear();
         }
         all.forEach(one -> one.future.completeExceptionally(why));
+    }
+
+    /** The number may grow again. */
+    synchronized void resume() {
+        failure = null;
     }
 
     private record Waiting(long number, CompletableFuture<Void> future) {}
