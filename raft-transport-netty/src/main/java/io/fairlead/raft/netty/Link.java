@@ -145,7 +145,7 @@ final class Link {
             ByteBuf batch = nextBatch(to);
             if (batch.isReadable()) {
                 shared.counters().bytesSent.add(batch.readableBytes());
-                to.write(batch, to.voidPromise());
+                writeInPieces(to, batch);
                 written = true;
             } else {
                 batch.release();
@@ -159,6 +159,14 @@ final class Link {
         if (!to.isWritable()) {
             watchStall(to);
         }
+    }
+
+    /** A buffer counts as waiting until its last byte has left, and a long one on a slow way would look like a stall. */
+    private static void writeInPieces(Channel to, ByteBuf batch) {
+        while (batch.readableBytes() > BATCH_BYTES) {
+            to.write(batch.readRetainedSlice(BATCH_BYTES), to.voidPromise());
+        }
+        to.write(batch, to.voidPromise());
     }
 
     private ByteBuf nextBatch(Channel to) {
@@ -342,13 +350,15 @@ final class Link {
         }
         watchingStall = true;
         long bytes = stalled.bytesBeforeWritable();
+        long lastWrite = lastUseNanos;
         loop.schedule(
                 () -> {
                     watchingStall = false;
                     if (channel != stalled || stalled.isWritable()) {
                         return;
                     }
-                    if (stalled.bytesBeforeWritable() >= bytes) {
+                    // As much may wait as before because there was room for more meanwhile.
+                    if (lastUseNanos == lastWrite && stalled.bytesBeforeWritable() >= bytes) {
                         stalled.close();
                     } else {
                         watchStall(stalled);

@@ -350,6 +350,26 @@ class NettyTransportTest {
         }
     }
 
+    @ParameterizedTest(name = "{0} messages of {1} bytes")
+    @CsvSource({"300, 100000", "1, 30000000"})
+    void a_slow_peer_is_kept_however_long_it_has_more_waiting_than_it_can_take(int count, int bytes) throws Exception {
+        try (RawPeer.Stalled slow = new RawPeer.Stalled(2, 8_000_000)) {
+            Node one = nodes.start(1, options -> options.deadPeerTimeout(Duration.ofSeconds(1)));
+            one.transport.addPeer(2, slow.address());
+            one.awaitConnects(2);
+
+            for (int index = 1; index <= count; index++) {
+                one.send(append(1, index, bytes + index)); // each longer, so that what waits never looks less
+            }
+
+            Nodes.await(
+                    "all or the end of the connection",
+                    () -> slow.otherBytes() >= (long) count * bytes
+                            || one.stats().connectionsLost() > 0);
+            assertThat(one.stats().connectionsLost()).isZero();
+        }
+    }
+
     @Test
     void a_connection_for_snapshots_is_made_on_demand_and_closed_when_idle() throws InterruptedException {
         Node one = nodes.start(1, options -> options.idleTimeout(Duration.ofMillis(20)));

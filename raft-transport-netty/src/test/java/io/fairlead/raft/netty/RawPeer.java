@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,8 +21,10 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /** A peer on plain sockets, to say what no transport would say, or nothing at all. */
 final class RawPeer {
@@ -83,16 +86,24 @@ final class RawPeer {
         }
     }
 
-    /** A member that lets everyone in, and then reads only what is urgent; its windows are small. */
+    /** A member that lets everyone in, and then reads only what is urgent, or the rest slowly; its windows are small. */
     static final class Stalled implements AutoCloseable {
         private final long memberId;
         private final ServerSocket server = new ServerSocket();
         private final List<Socket> sockets = new CopyOnWriteArrayList<>();
         private final AtomicLong urgentBytes = new AtomicLong();
 
+        private final AtomicLong otherBytes = new AtomicLong();
+        private final int bytesPerSecond;
+
         Stalled(long memberId) throws IOException {
+            this(memberId, 0);
+        }
+
+        Stalled(long memberId, int bytesPerSecond) throws IOException {
             this.memberId = memberId;
-            server.setReceiveBufferSize(4096);
+            this.bytesPerSecond = bytesPerSecond;
+            server.setReceiveBufferSize(bytesPerSecond == 0 ? 4096 : 256 << 10);
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             run(() -> {
                 while (true) {
@@ -117,6 +128,22 @@ final class RawPeer {
             while (urgent.get() && socket.getInputStream().read() >= 0) {
                 urgentBytes.incrementAndGet();
             }
+            if (!urgent.get() && bytesPerSecond > 0) {
+                readSlowly(socket.getInputStream());
+            }
+        }
+
+        private void readSlowly(InputStream in) throws IOException {
+            byte[] some = new byte[64 << 10];
+            for (int read = in.read(some); read >= 0; read = in.read(some)) {
+                otherBytes.addAndGet(read);
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(read) / bytesPerSecond);
+            }
+        }
+
+        /** Bytes that have arrived in the other lanes. */
+        long otherBytes() {
+            return otherBytes.get();
         }
 
         private interface Work {
