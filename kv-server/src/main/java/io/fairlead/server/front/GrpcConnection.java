@@ -37,6 +37,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
     private final RequestRoom.Share requests = new RequestRoom.Share();
     private final UnreadAnswers.OfConnection unread;
     private final FloodGate.Lane lane = new FloodGate.Lane();
+    private final ShortAnswers shortAnswers;
     private boolean waitsForFlush;
 
     private GrpcConnection(
@@ -52,6 +53,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         this.key = http2.connection().newKey();
         this.door = door;
         this.loop = loop;
+        this.shortAnswers = new ShortAnswers(http2, context);
         this.unread = door.unread().new OfConnection(context.channel().eventLoop(), this::close);
     }
 
@@ -162,6 +164,10 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         return headersEncoder;
     }
 
+    ShortAnswers shortAnswers() {
+        return shortAnswers;
+    }
+
     FloodGate.Lane lane() {
         return lane;
     }
@@ -232,6 +238,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
 
     void flush() {
         waitsForFlush = false;
+        shortAnswers.write();
         http2.flush(context);
     }
 }

@@ -79,6 +79,11 @@ final class MessageWriter {
         int left = bytes;
         while (left > 0) {
             Message message = requireNonNull(first);
+            if (prefixWritten == 0 && message.prefixBytes() > 0 && left >= MessageReader.PREFIX_BYTES) {
+                out.writeByte(0).writeInt(message.length);
+                prefixWritten = MessageReader.PREFIX_BYTES;
+                left -= MessageReader.PREFIX_BYTES;
+            }
             for (; prefixWritten < message.prefixBytes() && left > 0; prefixWritten++, left--) {
                 int shift = 8 * (MessageReader.PREFIX_BYTES - 1 - prefixWritten);
                 out.writeByte(prefixWritten == 0 ? 0 : message.length >>> shift);

@@ -31,7 +31,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> {@link Responses}' methods any; all else on the connection's event loop.
  */
 final class Outbox implements Responses, Http2RemoteFlowController.FlowControlled {
+    /** What the frames around one short message take, once their headers are in the table. */
+    static final int FRAMES_ROOM = 32;
+
     private static final int HEADERS_ROOM = 64;
+    private static final int END_OF_ALL = Http2Flags.END_HEADERS | Http2Flags.END_STREAM;
     private static final byte[][] NO_PARTS = {};
     private static final AtomicLongFieldUpdater<Outbox> UNREAD =
             AtomicLongFieldUpdater.newUpdater(Outbox.class, "unread");
@@ -189,19 +193,64 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
             connection.reset(stream, Http2Error.ENHANCE_YOUR_CALM);
             return;
         }
-        Http2RemoteFlowController controller = connection.http2().encoder().flowController();
         if (isInLine) {
             joining = item;
+            controller().addFlowControlled(stream, this);
         } else {
             append(item);
-            isInLine = true;
+            if (!hasHead && item.status != null && item.bytes() <= ShortAnswers.MAX_BYTES) {
+                connection.shortAnswers().add(this);
+            } else {
+                getInLine();
+            }
         }
-        controller.addFlowControlled(stream, this);
         connection.flushSoon();
         if (item.status != null) {
             status = item.status;
             call.onOver();
         }
+    }
+
+    /** Lets what is here wait until the flow controller has room for it. */
+    void getInLine() {
+        if (isOpen()) {
+            isInLine = true;
+            controller().addFlowControlled(stream, this);
+        } else {
+            drop();
+        }
+    }
+
+    /** Whether the stream's window has room for all that is here, and nobody waits for the connection's. */
+    boolean mayLeaveWhole() {
+        return isOpen()
+                && controller().isWritable(stream)
+                && size() <= controller().windowSize(stream);
+    }
+
+    /** Writes all that is here, and the end of the call. */
+    void writeWhole(ByteBuf out) throws Http2Exception {
+        int bytes = size();
+        writeFrames(out, bytes, ShortAnswers.MAX_BYTES, status);
+        taken(bytes);
+    }
+
+    /** The end of the call is on its way. */
+    void close(ChannelFuture written) {
+        connection.http2().closeStreamLocal(stream, written);
+        if (call.isStreaming()) {
+            call.refuseMore();
+        }
+    }
+
+    private void drop() {
+        taken(messages.size());
+        messages.clear();
+        whenDrained = null;
+    }
+
+    private Http2RemoteFlowController controller() {
+        return connection.http2().encoder().flowController();
     }
 
     /** Some bytes wait no longer. Returns whether none do. */
@@ -250,19 +299,7 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
         int frames = (now + maxFrame - 1) / maxFrame;
         ByteBuf out = context.alloc().ioBuffer(now + frames * Http2CodecUtil.FRAME_HEADER_LENGTH + 2 * HEADERS_ROOM);
         try {
-            if (end != null && now == 0 && !hasHead) {
-                writeHeaders(out, GrpcHeaders.trailersOnly(end), true);
-            } else {
-                if (!hasHead) {
-                    writeHeaders(out, GrpcHeaders.HEAD, false);
-                }
-                for (int left = now; left > 0; left -= Math.min(maxFrame, left)) {
-                    writeData(out, Math.min(maxFrame, left));
-                }
-                if (end != null) {
-                    writeHeaders(out, GrpcHeaders.trailers(end), true);
-                }
-            }
+            writeFrames(out, now, maxFrame, end);
         } catch (Http2Exception e) {
             out.release();
             connection.http2().onError(context, true, e);
@@ -282,47 +319,49 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
         }
     }
 
-    private void writeHeaders(ByteBuf out, Http2Headers headers, boolean endOfStream) throws Http2Exception {
+    private void writeFrames(ByteBuf out, int bytes, int maxFrame, @Nullable RpcError end) throws Http2Exception {
+        if (end != null && bytes == 0 && !hasHead) {
+            writeHeaders(out, GrpcHeaders.trailersOnly(end), END_OF_ALL);
+            return;
+        }
+        if (!hasHead) {
+            writeHeaders(out, GrpcHeaders.HEAD, Http2Flags.END_HEADERS);
+        }
+        for (int left = bytes; left > 0; left -= Math.min(maxFrame, left)) {
+            int length = Math.min(maxFrame, left);
+            out.writeInt(length << Byte.SIZE | Http2FrameTypes.DATA)
+                    .writeByte(0)
+                    .writeInt(stream.id());
+            messages.copyTo(out, length);
+        }
+        if (end != null) {
+            writeHeaders(out, GrpcHeaders.trailers(end), END_OF_ALL);
+        }
+    }
+
+    private void writeHeaders(ByteBuf out, Http2Headers headers, int flags) throws Http2Exception {
         int start = out.writerIndex();
-        out.writeZero(Http2CodecUtil.FRAME_HEADER_LENGTH);
+        out.writeInt(0).writeByte(flags).writeInt(stream.id());
         connection.headersEncoder().encodeHeaders(stream.id(), headers, out);
-        int end = out.writerIndex();
-        out.writerIndex(start);
-        Http2CodecUtil.writeFrameHeader(
-                out,
-                end - start - Http2CodecUtil.FRAME_HEADER_LENGTH,
-                Http2FrameTypes.HEADERS,
-                new Http2Flags().endOfHeaders(true).endOfStream(endOfStream),
-                stream.id());
-        out.writerIndex(end);
+        int length = out.writerIndex() - start - Http2CodecUtil.FRAME_HEADER_LENGTH;
+        out.setInt(start, length << Byte.SIZE | Http2FrameTypes.HEADERS);
         if (!hasHead) {
             hasHead = true;
             stream.headersSent(false);
         }
     }
 
-    private void writeData(ByteBuf out, int length) {
-        Http2CodecUtil.writeFrameHeader(out, length, Http2FrameTypes.DATA, new Http2Flags(), stream.id());
-        messages.copyTo(out, length);
-    }
-
     @Override
     public void writeComplete() {
         isInLine = false;
-        if (lastWrite == null) {
-            return;
-        }
-        connection.http2().closeStreamLocal(stream, lastWrite);
-        if (call.isStreaming()) {
-            call.refuseMore();
+        if (lastWrite != null) {
+            close(lastWrite);
         }
     }
 
     /** The stream has ended before all could leave: nobody waits for it. */
     @Override
     public void error(ChannelHandlerContext context, @Nullable Throwable cause) {
-        taken(messages.size());
-        messages.clear();
-        whenDrained = null;
+        drop();
     }
 }

@@ -17,11 +17,16 @@ import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.rpc.Unary;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -72,7 +77,7 @@ class UnaryCallsTest {
     }
 
     private Waiting waiting(String key) {
-        await().until(() -> waiting.containsKey(key));
+        await().pollDelay(Duration.ZERO).until(() -> waiting.containsKey(key));
         return Objects.requireNonNull(waiting.get(key));
     }
 
@@ -93,6 +98,35 @@ class UnaryCallsTest {
             HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(window));
             Buffer whole = framed(put(2000));
             assertThat(call(request(client, "Echo"), whole)).isEqualTo(new Answer(whole, "0", ""));
+        }
+    }
+
+    /** A client's codec ends a connection on which more comes than its window allows, and waits for ever if less is counted. */
+    @Test
+    void short_answers_of_one_turn_keep_to_the_window_of_their_connection() throws Exception {
+        HttpClient client = frames.client();
+        for (int round = 0; round < 3; round++) {
+            List<Future<Buffer>> bodies = new ArrayList<>();
+            List<Waiting> calls = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                HttpClientRequest request = request(client, "Later");
+                bodies.add(request.response().compose(HttpClientResponse::body));
+                request.end(framed(put(round + "/" + i)));
+            }
+            for (int i = 0; i < 100; i++) {
+                calls.add(waiting(round + "/" + i));
+            }
+
+            Burst.of(() -> {
+                        for (int i = 0; i < 100; i++) {
+                            calls.get(i).reply().send(put(80 * i).toByteArray());
+                        }
+                    })
+                    .run();
+
+            for (int i = 0; i < 100; i++) {
+                assertThat(get(bodies.get(i))).isEqualTo(framed(put(80 * i)));
+            }
         }
     }
 
