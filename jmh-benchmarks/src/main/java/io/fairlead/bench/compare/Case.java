@@ -17,13 +17,15 @@ import java.util.stream.Stream;
  * @param operation what clients do
  * @param clients requests under way
  * @param connections connections to the leader
- * @param warmUpOps requests before measuring; a twentieth for a product without a JIT. A JVM compiles some 600,000 puts long,
- *     and as many gets: what its compilers need is to be over by then, as it is after a minute of any service
- * @param ops requests measured, unless the time is over before; few enough that three members' syncs do not exhaust the disk's allowance
+ * @param warmUpOps requests before measuring; a twentieth for a product without a JIT. A JVM compiles some 650,000 puts long,
+ *     and a million gets: what its compilers need is to be over by then, as it is after a minute of any service
+ * @param ops requests measured, unless the time is over before; few enough that three members' syncs do not exhaust the disk's
+ *     allowance. 0 for as many as the time allows
  * @param keys how many keys or leases there are, 0 for as many as the comparison has; if there are any, used in turn
  * @param rate requests per second, 0 for as many as the clients manage
  * @param anyMember whether connections are spread over all members, whatever the comparison does
  * @param audience who watches meanwhile
+ * @param time how long it is measured at most
  */
 public record Case(
         String name,
@@ -35,19 +37,19 @@ public record Case(
         long keys,
         double rate,
         boolean anyMember,
-        Audience audience) {
-    /** How long a case is measured at most. */
+        Audience audience,
+        Duration time) {
     private static final Duration TIME = Duration.ofSeconds(10);
 
     /** The cases of a comparison, in the order in which they run on a cluster. */
     private static final List<Case> USUAL = List.of(
-            new Case("get-fresh", Operation.GET, 100, 10, 600_000, 120_000),
+            new Case("get-fresh", Operation.GET, 100, 10, 1_000_000, 120_000),
             new Case("sget-fresh", Operation.SGET, 100, 10, 50_000, 120_000),
-            new Case("put-100", Operation.PUT, 100, 10, 450_000, 120_000),
+            new Case("put-100", Operation.PUT, 100, 10, 700_000, 120_000),
             new Case("put-1000", Operation.PUT, 1000, 100, 100_000, 120_000),
-            new Case("put-1", Operation.PUT, 1, 1, 1_000, 4_000),
-            new Case("txn-100", Operation.TXN, 100, 10, 40_000, 40_000),
-            new Case("get", Operation.GET, 100, 10, 50_000, 120_000),
+            new Case("put-1", Operation.PUT, 1, 1, 6_000, 4_000),
+            new Case("txn-100", Operation.TXN, 100, 10, 150_000, 40_000),
+            new Case("get", Operation.GET, 100, 10, 300_000, 120_000),
             new Case("sget", Operation.SGET, 100, 10, 50_000, 120_000));
 
     /** Cases that not every API has, and that run when they are asked for. */
@@ -81,20 +83,31 @@ public record Case(
                     .watchedBy(new Audience(100, 10, false)));
 
     private Case(String name, Operation operation, int clients, int connections, long warmUpOps, long ops) {
-        this(name, operation, clients, connections, warmUpOps, ops, 0, 0, false, Audience.NONE);
+        this(name, operation, clients, connections, warmUpOps, ops, 0, 0, false, Audience.NONE, TIME);
     }
 
     private static Case renewals(String name, int clients, int connections, long warmUpOps, boolean anyMember) {
         return new Case(
-                name, Operation.RENEW, clients, connections, warmUpOps, 300_000, clients, 0, anyMember, Audience.NONE);
+                name,
+                Operation.RENEW,
+                clients,
+                connections,
+                warmUpOps,
+                300_000,
+                clients,
+                0,
+                anyMember,
+                Audience.NONE,
+                TIME);
     }
 
     private Case onKeys(long count, double perSecond) {
-        return new Case(name, operation, clients, connections, warmUpOps, ops, count, perSecond, anyMember, audience);
+        return new Case(
+                name, operation, clients, connections, warmUpOps, ops, count, perSecond, anyMember, audience, time);
     }
 
     private Case watchedBy(Audience watchers) {
-        return new Case(name, operation, clients, connections, warmUpOps, ops, keys, rate, anyMember, watchers);
+        return new Case(name, operation, clients, connections, warmUpOps, ops, keys, rate, anyMember, watchers, time);
     }
 
     /** The cases of a comparison that does not say which. */
@@ -109,7 +122,7 @@ public record Case(
 
     /** What warms members up for a case with a rate, at which that would take minutes: the same from one client without a pause. */
     Case hurried() {
-        return new Case(name, operation, 1, 1, warmUpOps, 1, keys, 0, anyMember, audience);
+        return new Case(name, operation, 1, 1, warmUpOps, 1, keys, 0, anyMember, audience, time);
     }
 
     /** Tells if this case needs leases or watches as etcd has them. */
@@ -119,7 +132,19 @@ public record Case(
 
     /** A quarter of this case, for members that it has warmed up. */
     Case briefly() {
-        return new Case(name, operation, clients, connections, ops / 20, ops / 4, keys, rate, anyMember, audience);
+        return new Case(
+                name, operation, clients, connections, ops / 20, ops / 4, keys, rate, anyMember, audience, time);
+    }
+
+    /** What comes before this case is measured. */
+    Case warmUp() {
+        return new Case(name, operation, clients, connections, warmUpOps, 1, keys, rate, anyMember, audience, time);
+    }
+
+    /** One of some turns that take this case's time together, for members that it has warmed up. */
+    Case oneOf(int turns) {
+        Duration part = time.dividedBy(turns);
+        return new Case(name, operation, clients, connections, ops / 20, 0, keys, rate, anyMember, audience, part);
     }
 
     /** The same requests when nobody watches. */
@@ -153,8 +178,8 @@ public record Case(
                 clients,
                 1,
                 rate > 0 ? Math.round(rate) : scaled(warmUpOps, hasJit ? scale : scale / 20),
-                scaled(ops, scale),
-                TIME,
+                ops == 0 ? 0 : scaled(ops, scale),
+                time,
                 pids,
                 operation == Operation.RENEW || operation == Operation.LOCK,
                 audience);

@@ -1,5 +1,6 @@
 package io.fairlead.bench.compare;
 
+import io.fairlead.bench.compare.Comparison.Contender;
 import io.fairlead.bench.net.EventLoops;
 import io.fairlead.bench.report.Conditions;
 import java.io.IOException;
@@ -54,6 +55,20 @@ public final class CompareCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(
+            names = "--turns",
+            defaultValue = "1",
+            description =
+                    "With more than one, all run side by side and take so many short turns at each case, for machines whose"
+                            + " speed changes (default: ${DEFAULT-VALUE}).")
+    private int turns;
+
+    @Option(
+            names = "--grown",
+            description =
+                    "Add Fairlead with ten times the keys, with ten times the bytes of a value, and with three times the members.")
+    private boolean grown;
+
+    @Option(
             names = "--cases",
             split = ",",
             description = "What to measure, such as put-100, renew-100, watch-100 (default: requests on keys).")
@@ -84,18 +99,22 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Product> products = products();
+        if (turns < 1) {
+            throw new IllegalArgumentException("turns is " + turns + ", must be at least 1");
+        }
+        List<Contender> contenders = contenders();
+        List<Product> products = contenders.stream().map(Contender::product).toList();
         for (Product product : products) {
             product.check();
         }
         List<Case> chosen = cases.isEmpty()
                 ? Case.usual()
                 : cases.stream().map(Case::of).distinct().toList();
-        Comparison.Settings settings = new Comparison.Settings(group.members(), valueBytes, keySpace, scale, anyMember);
+        Comparison.Settings settings = new Comparison.Settings(scale, anyMember, turns);
         try (EventLoops loops = new EventLoops(1)) {
             Comparison comparison = new Comparison(
                     loops.group(), loops.channelType(), directory.toAbsolutePath(), settings, System.out);
-            List<Outcome> outcomes = comparison.run(products, chosen, rounds);
+            List<Outcome> outcomes = comparison.run(contenders, chosen, rounds);
             List<String> names = products.stream().map(Product::name).toList();
             new ComparisonTable(new Medians(outcomes), FAIRLEAD, names)
                     .print(chosen.stream().map(Case::name).toList(), System.out);
@@ -104,6 +123,20 @@ public final class CompareCommand implements Callable<Integer> {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    private List<Contender> contenders() {
+        int members = group.members();
+        List<Contender> all = new ArrayList<>();
+        products().forEach(product -> all.add(new Contender(product, members, valueBytes, keySpace)));
+        if (grown) {
+            EtcdLike fairlead =
+                    EtcdLike.fairlead(group.distribution(), fairleadFlags).by(way);
+            all.add(new Contender(fairlead.apart("more-keys", all.size()), members, valueBytes, 10 * keySpace));
+            all.add(new Contender(fairlead.apart("more-bytes", all.size()), members, 10 * valueBytes, keySpace));
+            all.add(new Contender(fairlead.apart("more-members", all.size()), 3 * members, valueBytes, keySpace));
+        }
+        return all;
     }
 
     private List<Product> products() {
@@ -122,7 +155,8 @@ public final class CompareCommand implements Callable<Integer> {
                         throw new IllegalArgumentException(
                                 "unknown peer '" + peer + "', expected etcd, zookeeper, eureka, none or a path");
                     }
-                    products.add(EtcdLike.etcd(etcdFlags).at(Path.of(peer)).by(way));
+                    EtcdLike other = EtcdLike.etcd(etcdFlags).at(Path.of(peer)).by(way);
+                    products.add(other.apart(other.name(), products.size()));
                 }
             }
         }
@@ -141,6 +175,7 @@ public final class CompareCommand implements Callable<Integer> {
         products.forEach(product -> who.put(product.name(), product.describe()));
         json.put("products", who);
         json.put("members", group.members());
+        json.put("turns", turns);
         json.put("by", way.name());
         json.put("value_bytes", valueBytes);
         json.put("key_space", keySpace);

@@ -13,10 +13,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
-/** Runs products in turn, round by round, so that a machine that changes its mind hits all of them. */
+/**
+ * Runs products in turn, round by round, so that a machine that changes its mind hits all of them. One that does so within minutes
+ * takes more: all products run side by side, and each case is measured in short turns.
+ */
 final class Comparison {
-    private static final int TURNS = 7;
+    private static final int WATCHED_TURNS = 7;
     private static final long RECOVERY_MILLIS = 120_000;
 
     private final EventLoopGroup group;
@@ -29,13 +33,24 @@ final class Comparison {
     /**
      * What all products have in common.
      *
-     * @param members members of each group
-     * @param valueBytes length of values
-     * @param keySpace different keys
      * @param scale multiplies the number of operations of every case
      * @param anyMember whether connections are spread over all members rather than go to the leader
+     * @param turns in how many parts a case is measured; with more than one, all products run side by side
      */
-    record Settings(int members, int valueBytes, long keySpace, double scale, boolean anyMember) {}
+    record Settings(double scale, boolean anyMember, int turns) {}
+
+    /** A product, and how large its group and its data are. */
+    record Contender(Product product, int members, int valueBytes, long keySpace) {}
+
+    private record Running(Contender contender, Cluster cluster) {
+        Product product() {
+            return contender.product;
+        }
+
+        boolean serves(Case test) {
+            return !test.isEtcdOnly() || !(product() instanceof ZooKeeper);
+        }
+    }
 
     Comparison(
             EventLoopGroup group,
@@ -51,45 +66,88 @@ final class Comparison {
         this.probe = new DiskProbe(directory);
     }
 
-    List<Outcome> run(List<Product> products, List<Case> cases, int rounds) throws IOException, InterruptedException {
+    List<Outcome> run(List<Contender> contenders, List<Case> cases, int rounds)
+            throws IOException, InterruptedException {
         progress.printf(Locale.ROOT, "disk: %,.0f syncs/s%n", probe.syncsPerSecond());
+        boolean sideBySide = settings.turns() > 1 && cases.stream().noneMatch(Case::isCold);
+        List<List<Contender>> heats = sideBySide
+                ? List.of(contenders)
+                : contenders.stream().map(List::of).toList();
         List<Outcome> outcomes = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
-            for (Product product : products) {
+            for (List<Contender> heat : heats) {
                 if (!probe.awaitRecovery(RECOVERY_MILLIS)) {
                     progress.println("the disk stays slow; what follows is marked as throttled");
                 }
-                progress.printf("round %d: %s%n", round, product.name());
-                outcomes.addAll(runOn(product, cases, round));
+                progress.printf(
+                        "round %d: %s%n",
+                        round, heat.stream().map(one -> one.product().name()).collect(Collectors.joining(", ")));
+                outcomes.addAll(runHeat(heat, cases, round));
             }
         }
         return outcomes;
     }
 
-    private List<Outcome> runOn(Product product, List<Case> cases, int round) throws IOException, InterruptedException {
+    private List<Outcome> runHeat(List<Contender> heat, List<Case> cases, int round)
+            throws IOException, InterruptedException {
         List<Outcome> outcomes = new ArrayList<>();
-        try (Cluster cluster =
-                new Cluster(product, directory.resolve(product.name() + "-" + round), settings.members())) {
-            product.prepare(cluster.awaitLeader());
-            if (!cases.stream().allMatch(Case::isCold)) {
-                load(product, cluster, settings.anyMember())
-                        .run(Case.fillPlan(settings.valueBytes(), settings.keySpace()));
+        List<Running> all = new ArrayList<>();
+        try {
+            for (Contender contender : heat) {
+                Product product = contender.product();
+                Cluster cluster =
+                        new Cluster(product, directory.resolve(product.name() + "-" + round), contender.members());
+                all.add(new Running(contender, cluster));
+                product.prepare(cluster.awaitLeader());
+                if (!cases.stream().allMatch(Case::isCold)) {
+                    load(product, cluster, settings.anyMember())
+                            .run(Case.fillPlan(contender.valueBytes(), contender.keySpace()));
+                }
             }
             for (Case test : cases) {
-                if (test.isEtcdOnly() && product instanceof ZooKeeper) {
-                    continue;
+                List<Running> serving =
+                        all.stream().filter(one -> one.serves(test)).toList();
+                for (Outcome outcome : measure(serving, test, round)) {
+                    outcomes.add(outcome);
+                    progress.println(outcome.describe());
                 }
-                if (test.rate() > 0) {
-                    run(product, cluster, test.hurried());
-                }
-                Outcome outcome = test.audience().equals(Audience.NONE)
-                        ? measure(product, cluster, test, round)
-                        : measureWatched(product, cluster, test, round);
-                outcomes.add(outcome);
-                progress.println(outcome.describe());
+            }
+        } finally {
+            for (Running one : all) {
+                one.cluster().close();
             }
         }
         return outcomes;
+    }
+
+    private List<Outcome> measure(List<Running> all, Case test, int round) throws IOException, InterruptedException {
+        boolean isWatched = !test.audience().equals(Audience.NONE);
+        if (all.size() > 1 && !isWatched && test.rate() == 0) {
+            return measureInTurns(all, test, round);
+        }
+        List<Outcome> outcomes = new ArrayList<>();
+        for (Running one : all) {
+            if (test.rate() > 0) {
+                run(one, test.hurried());
+            }
+            outcomes.add(isWatched ? measureWatched(one, test, round) : measure(one, test, round));
+        }
+        return outcomes;
+    }
+
+    private List<Outcome> measureInTurns(List<Running> all, Case test, int round)
+            throws IOException, InterruptedException {
+        List<List<Outcome>> parts = new ArrayList<>();
+        for (Running one : all) {
+            run(one, test.warmUp());
+            parts.add(new ArrayList<>());
+        }
+        for (int turn = 0; turn < settings.turns(); turn++) {
+            for (int i = 0; i < all.size(); i++) {
+                parts.get(i).add(measure(all.get(i), test.oneOf(settings.turns()), round));
+            }
+        }
+        return parts.stream().map(Outcome::together).toList();
     }
 
     /** Watchers are on all members, whoever writes where. */
@@ -116,34 +174,30 @@ final class Comparison {
      * What watchers cost is a difference, and smaller than that between one minute of a machine and the next. So the same requests
      * take short turns with and without them.
      */
-    private Outcome measureWatched(Product product, Cluster cluster, Case test, int round)
-            throws IOException, InterruptedException {
-        run(product, cluster, test);
+    private Outcome measureWatched(Running one, Case test, int round) throws IOException, InterruptedException {
+        run(one, test);
         Turns turns = new Turns();
-        for (int i = 0; i < TURNS; i++) {
-            turns.add(
-                    measure(product, cluster, test.briefly().unwatched(), round),
-                    measure(product, cluster, test.briefly(), round));
+        for (int i = 0; i < WATCHED_TURNS; i++) {
+            turns.add(measure(one, test.briefly().unwatched(), round), measure(one, test.briefly(), round));
         }
         return test.audience().elsewhere() ? turns.perRequest() : turns.perEvent();
     }
 
-    private Outcome measure(Product product, Cluster cluster, Case test, int round)
-            throws IOException, InterruptedException {
+    private Outcome measure(Running one, Case test, int round) throws IOException, InterruptedException {
         double before = probe.syncsPerSecond();
-        LoadResult result = run(product, cluster, test);
+        LoadResult result = run(one, test);
         double after = probe.syncsPerSecond();
         boolean held = probe.isThrottled(before) || probe.isThrottled(after);
-        return Outcome.of(product.name(), test.name(), round, result).onDisk(before, after, held);
+        return Outcome.of(one.product().name(), test.name(), round, result).onDisk(before, after, held);
     }
 
-    private LoadResult run(Product product, Cluster cluster, Case test) throws IOException, InterruptedException {
-        return load(product, cluster, settings.anyMember() || test.anyMember())
+    private LoadResult run(Running one, Case test) throws IOException, InterruptedException {
+        return load(one.product(), one.cluster(), settings.anyMember() || test.anyMember())
                 .run(test.plan(
-                        settings.valueBytes(),
-                        settings.keySpace(),
+                        one.contender().valueBytes(),
+                        one.contender().keySpace(),
                         settings.scale(),
-                        product.hasJit(),
-                        cluster.pids()));
+                        one.product().hasJit(),
+                        one.cluster().pids()));
     }
 }

@@ -31,6 +31,8 @@ final class EtcdLike implements Product {
     /** How far a port for TLS or for ZooKeeper is from the plain one. */
     private static final int SECOND_PORT = 50;
 
+    private static final int FIRST_FURTHER_PORT = 25_090;
+
     private final String name;
     private final Path program;
     private final String hint;
@@ -170,6 +172,11 @@ final class EtcdLike implements Product {
     EtcdLike at(Path other) {
         return new EtcdLike(
                 other.toFile().getName(), other.toAbsolutePath(), "name a program", moreFlags, firstPort, way);
+    }
+
+    /** The same under a name of its own, on ports that are not those of a contender with another number. */
+    EtcdLike apart(String otherName, int number) {
+        return new EtcdLike(otherName, program, hint, moreFlags, FIRST_FURTHER_PORT + 2 * SECOND_PORT * number, way);
     }
 
     private int clientPort(int number) {

@@ -2,7 +2,9 @@ package io.fairlead.bench.compare;
 
 import io.fairlead.bench.load.LoadResult;
 import io.fairlead.bench.measure.ProcessSample;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
@@ -28,6 +30,9 @@ public record Outcome(String product, String test, int round, Map<String, Double
     /** Memory of the largest member in mebibytes. */
     public static final String RSS = "resident_mib";
 
+    private static final String MAX = "max_us";
+    private static final String ERRORS = "errors";
+    private static final String LOAD_CPU = "load_cpu_us_per_op";
     private static final String EVENTS = "events_per_op";
     private static final String DELIVERY_P50 = "delivery_p50_us";
     private static final String DELIVERY_P99 = "delivery_p99_us";
@@ -46,15 +51,15 @@ public record Outcome(String product, String test, int round, Map<String, Double
         values.put(P50, latency.getValueAtPercentile(50) / NANOS_PER_MICRO);
         values.put(P99, latency.getValueAtPercentile(99) / NANOS_PER_MICRO);
         values.put("p99.9_us", latency.getValueAtPercentile(99.9) / NANOS_PER_MICRO);
-        values.put("max_us", latency.getMaxValue() / NANOS_PER_MICRO);
+        values.put(MAX, latency.getMaxValue() / NANOS_PER_MICRO);
         values.put(RSS, (double) (result.processes().stream()
                         .mapToLong(ProcessSample::residentBytes)
                         .max()
                         .orElse(0)
                 >> 20));
-        values.put("errors", (double)
-                (result.recorder().errorCount() + result.seen().lost()));
-        values.put("load_cpu_us_per_op", result.perOp(result.ownCpuMicros()));
+        values.put(
+                ERRORS, (double) (result.recorder().errorCount() + result.seen().lost()));
+        values.put(LOAD_CPU, result.perOp(result.ownCpuMicros()));
         if (result.seen().events() > 0) {
             Histogram delays = result.seen().delays();
             values.put(EVENTS, result.perOp(result.seen().events()));
@@ -62,6 +67,37 @@ public record Outcome(String product, String test, int round, Map<String, Double
             values.put(DELIVERY_P99, delays.getValueAtPercentile(99) / NANOS_PER_MICRO);
         }
         return new Outcome(product, test, round, values, false);
+    }
+
+    /**
+     * Turns of the same length as one outcome. What is per operation is that of all operations, since flushes and collections fall
+     * into some turns only; a latency is that of the median turn.
+     */
+    static Outcome together(List<Outcome> turns) {
+        Outcome last = turns.get(turns.size() - 1);
+        double allOps = turns.stream().mapToDouble(turn -> turn.value(OPS)).sum();
+        Map<String, Double> values = new LinkedHashMap<>();
+        for (String name : last.values.keySet()) {
+            double[] sorted = turns.stream()
+                    .mapToDouble(turn -> turn.value(name))
+                    .sorted()
+                    .toArray();
+            values.put(
+                    name,
+                    switch (name) {
+                        case OPS -> allOps / turns.size();
+                        case CPU, LOAD_CPU ->
+                            turns.stream()
+                                            .mapToDouble(turn -> turn.value(name) * turn.value(OPS))
+                                            .sum()
+                                    / allOps;
+                        case ERRORS -> Arrays.stream(sorted).sum();
+                        case RSS, MAX -> sorted[sorted.length - 1];
+                        default -> sorted[sorted.length / 2];
+                    });
+        }
+        return new Outcome(
+                last.product, last.test, last.round, values, turns.stream().anyMatch(Outcome::throttled));
     }
 
     /** The same with what the disk was capable of before and after. */
@@ -112,7 +148,7 @@ public record Outcome(String product, String test, int round, Map<String, Double
                 text("%,.0f", value(P50)),
                 text("%,.0f", value(P99)),
                 text("%,.0f", value(RSS)),
-                value("errors"),
+                value(ERRORS),
                 values.containsKey(Turns.UNWATCHED_CPU) ? text("  unwatched %.1f us", value(Turns.UNWATCHED_CPU)) : "",
                 throttled ? "  throttled disk" : "");
     }

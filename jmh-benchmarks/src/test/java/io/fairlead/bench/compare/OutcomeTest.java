@@ -2,6 +2,7 @@ package io.fairlead.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,21 @@ class OutcomeTest {
         assertThat(turns.perEvent().value(Outcome.CPU)).isEqualTo(2);
         assertThat(turns.perRequest().value(Outcome.CPU)).isEqualTo(1700);
         assertThat(turns.perRequest().value(Turns.UNWATCHED_CPU)).isEqualTo(1500);
+    }
+
+    @Test
+    void turns_together_leave_out_neither_a_dear_one_nor_its_errors() {
+        Outcome all = Outcome.together(List.of(turn(400, 10, 1, 0), turn(400, 10, 2, 1), turn(200, 60, 9, 2)));
+
+        assertThat(all.value(Outcome.CPU)).isEqualTo(20);
+        assertThat(all.value(Outcome.OPS)).isEqualTo(1000 / 3.0);
+        assertThat(all.value(Outcome.P50)).isEqualTo(2);
+        assertThat(all.value("errors")).isEqualTo(3);
+    }
+
+    private static Outcome turn(double ops, double cpu, double p50, double errors) {
+        Map<String, Double> values = Map.of(Outcome.OPS, ops, Outcome.CPU, cpu, Outcome.P50, p50, "errors", errors);
+        return new Outcome("etcd", "put-100", 1, values, false);
     }
 
     private static Outcome costing(double cpu) {
