@@ -2,14 +2,27 @@ package io.fairlead.raft.core;
 
 import io.fairlead.raft.message.ReadIndexReply;
 import io.fairlead.raft.message.Refusal;
+import java.util.List;
 
-/** The reads that a leader answers, its own and those of others: by its lease, or in rounds (dissertation §6.4). */
+/**
+ * The reads that a leader answers, its own and those of others: by its lease, or in rounds (dissertation §6.4).
+ *
+ * <p>A round that follows closely on another asks only the quorum that confirmed that one, since nobody waits for the answers of the
+ * others. They get the next heartbeat early instead, which asks all for whatever round waits by then.
+ */
 final class LeaderReads {
+    /** Rounds follow closely if so many would fit into a heartbeat interval; with fewer, early heartbeats cost what is spared. */
+    private static final int BUSY_ROUNDS_A_BEAT = 50;
+
+    /** That part of a heartbeat interval is the most that a read loses if one who was asked does not answer. */
+    private static final int SPARED_FOR_PART_OF_BEAT = 10;
+
     private final RaftServer server;
     private final Leadership leadership;
     private final long self;
     private final LeaderLease lease;
     private final ReadRounds rounds = new ReadRounds();
+    private long confirmedNanos = Progress.NEVER;
 
     LeaderReads(RaftServer server, Leadership leadership) {
         this.server = server;
@@ -47,13 +60,33 @@ final class LeaderReads {
     }
 
     /** Begins a round if reads wait and none is under way: not before an entry of this term is committed. */
-    boolean beginRound() {
-        return leadership.isReady() && rounds.begin(server.log.commitIndex());
+    void beginRound(long now) {
+        if (!leadership.isReady() || !rounds.begin(server.log.commitIndex())) {
+            return;
+        }
+        long interval = server.settings.heartbeatIntervalNanos();
+        boolean isBusy = confirmedNanos != Progress.NEVER && now - confirmedNanos <= interval / BUSY_ROUNDS_A_BEAT;
+        for (Progress progress : leadership.peers()) {
+            if (!isBusy || progress.confirmedFirst) {
+                leadership.heartbeat(progress, now);
+            } else {
+                leadership.speakAt(now + interval / SPARED_FOR_PART_OF_BEAT);
+            }
+        }
+        release(now);
     }
 
     /** Answers the reads of the round under way if a quorum has confirmed it. */
-    void release() {
-        for (ReadRounds.Read read : rounds.takeConfirmed(server.configuration(), this::ackedRoundOf)) {
+    void release(long now) {
+        List<ReadRounds.Read> confirmed = rounds.takeConfirmed(server.configuration(), this::ackedRoundOf);
+        if (confirmed.isEmpty()) {
+            return;
+        }
+        confirmedNanos = now;
+        for (Progress progress : leadership.peers()) {
+            progress.confirmedFirst = progress.ackedRound >= rounds.current();
+        }
+        for (ReadRounds.Read read : confirmed) {
             answer(read.peer(), read.id(), read.index());
         }
     }

@@ -302,7 +302,7 @@ final class Leadership {
                 membership.advance(now);
             }
         }
-        reads.release();
+        reads.release(now);
         transfer.onProgress();
     }
 
@@ -322,7 +322,7 @@ final class Leadership {
         } else if (tailMayBeLost) {
             replication.probe(progress, now);
         }
-        reads.release();
+        reads.release(now);
     }
 
     void onUnreachable(long peer) {
@@ -369,10 +369,7 @@ final class Leadership {
     /** Sends every peer what it lacks and may be sent; ends every step of a leader. */
     void replicate(long now) {
         quiet.check(now);
-        if (reads.beginRound()) {
-            peers.forEach(progress -> heartbeat(progress, now));
-            reads.release();
-        }
+        reads.beginRound(now);
         for (Progress progress : peers) {
             replication.send(progress, now);
         }

@@ -71,7 +71,7 @@ final class LogChanges {
             leadership.configurationChanged(now);
             leadership.transfer().onConfigurationChanged();
             leadership.advanceCommit(now);
-            leadership.reads().release();
+            leadership.reads().release(now);
         } else {
             server.timer.reset(now);
         }

@@ -48,6 +48,10 @@ final class Progress {
     long contactNanos;
     /** The newest read round the peer has confirmed. */
     long ackedRound;
+
+    /** Whether it was among those whose answers confirmed the last round of reads. */
+    boolean confirmedFirst;
+
     /** The entry that removes this peer; {@code Long.MAX_VALUE} while it is a member. */
     long leavesAt = Long.MAX_VALUE;
     /** When a removed peer is given up. */

@@ -122,6 +122,39 @@ class ReadScenariosTest {
         assertThat(scene.sent(Heartbeat.class, 2)).hasSize(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5})
+    void roundsThatFollowCloselyAskOnlyAQuorum(int voters) {
+        Scene scene = Scene.led(voters).read(1, 1).settle().forget();
+
+        scene.read(1, 2).settle().read(1, 3).settle();
+
+        assertThat(scene.actor(1).reads).containsOnlyKeys(1L, 2L, 3L);
+        assertThat(scene.sent).filteredOn(Heartbeat.class::isInstance).hasSize(2 * (voters / 2));
+    }
+
+    @Test
+    void aRoundBehindAPauseAsksAll() {
+        Scene scene =
+                Scene.led(3).read(1, 1).settle().pass(Scene.HEARTBEAT / 10).isolate(2);
+
+        scene.read(1, 2).settle();
+
+        assertThat(scene.actor(1).reads).containsKey(2L);
+    }
+
+    @Test
+    void whoWasSparedIsSoonAskedForOneWhoIsSilentAndFirstFromThenOn() {
+        Scene scene = Scene.led(3).read(1, 1).settle().isolate(2).read(1, 2).settle();
+        assertThat(scene.actor(1).reads).containsOnlyKeys(1L);
+
+        scene.elapse(Scene.HEARTBEAT / 10);
+        assertThat(scene.actor(1).reads).containsOnlyKeys(1L, 2L);
+
+        scene.read(1, 3).settle();
+        assertThat(scene.actor(1).reads).containsOnlyKeys(1L, 2L, 3L);
+    }
+
     /** Whoever stops leading fails the reads it was asked for, its own and others'. */
     @Test
     void readsOfAFormerLeaderAreRefused() {
