@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** The client ports: gRPC and HTTP/1.1 on one socket, told apart by what the client speaks. */
 public final class FrontEnd implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FrontEnd.class);
-    private static final int MAX_LOOPS = 4;
+    static final int MAX_LOOPS = 4;
     private static final long START_SECONDS = 30;
 
     /** How long calls may take to end when the server stops, and streams that would not end by themselves. */
@@ -69,6 +69,7 @@ public final class FrontEnd implements AutoCloseable {
         Optional<ClientTls> clients = tls.map(
                 port -> new ClientTls(port, config.encryption().clients().needsCertificates()));
         return open(
+                loops(),
                 config.listenClients(),
                 config.clients(),
                 clients,
@@ -78,12 +79,20 @@ public final class FrontEnd implements AutoCloseable {
                 doors);
     }
 
+    /** Plain ports, with as many event loops as the largest machine has. */
     static FrontEnd open(List<HostPortUrl> addresses, GrpcDoor grpcDoor, Handler<HttpServerRequest> pages) {
         return open(
-                addresses, ClientRules.DEFAULTS, Optional.empty(), grpcDoor, pages, new SidePorts(List.of(), pages));
+                MAX_LOOPS,
+                addresses,
+                ClientRules.DEFAULTS,
+                Optional.empty(),
+                grpcDoor,
+                pages,
+                new SidePorts(List.of(), pages));
     }
 
     private static FrontEnd open(
+            int loops,
             List<HostPortUrl> addresses,
             ClientRules rules,
             Optional<ClientTls> tls,
@@ -91,7 +100,6 @@ public final class FrontEnd implements AutoCloseable {
             Handler<HttpServerRequest> pages,
             SidePorts metrics,
             SidePorts... doors) {
-        int loops = loops();
         Vertx vertx = PlainPorts.watched(Vertx.builder()
                         .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(loops)))
                 .build();
@@ -132,9 +140,9 @@ public final class FrontEnd implements AutoCloseable {
         }
     }
 
-    /** How many event loops share the connections. */
+    /** How many event loops share the connections: half of the cores are left to consensus, log and store, and fewer loops wake less. */
     static int loops() {
-        return Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
+        return Math.max(1, Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors() / 2));
     }
 
     private Listener add(Listener listener) {

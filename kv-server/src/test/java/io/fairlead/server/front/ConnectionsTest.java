@@ -148,7 +148,7 @@ class ConnectionsTest {
 
     @Test
     void connections_are_spread_over_the_event_loops() throws Exception {
-        int loops = Math.min(4, Runtime.getRuntime().availableProcessors());
+        int loops = FrontEnd.MAX_LOOPS;
         for (int i = 0; i < 2 * loops; i++) {
             call(request(frames.client(), "Echo"), message());
         }
