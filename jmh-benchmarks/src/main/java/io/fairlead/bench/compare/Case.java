@@ -39,6 +39,8 @@ public record Case(
         boolean anyMember,
         Audience audience,
         Duration time) {
+    static final int KEY_BYTES = 16;
+
     private static final Duration TIME = Duration.ofSeconds(10);
 
     /** The cases of a comparison, in the order in which they run on a cluster. */
@@ -55,7 +57,7 @@ public record Case(
     /** Cases that not every API has, and that run when they are asked for. */
     private static final List<Case> FURTHER = List.of(
             new Case("put-cold", Operation.PUT, 100, 10, 0, Integer.MAX_VALUE),
-            new Case("range", Operation.RANGE, 10, 10, 20_000, 20_000),
+            new Case("range", Operation.RANGE, 10, 10, 100_000, 20_000),
             new Case("lock", Operation.LOCK, 100, 10, 60_000, 30_000).onKeys(10_000, 0),
             new Case("put-100-on-100", Operation.PUT, 100, 100, 150_000, 60_000),
             new Case("get-100-on-100", Operation.GET, 100, 100, 100_000, 60_000),
@@ -168,7 +170,7 @@ public record Case(
 
     LoadPlan plan(int valueBytes, long keySpace, double scale, boolean hasJit, List<Long> pids) {
         long count = keys == 0 ? keySpace : keys;
-        Workload workload = new Workload(Mix.only(operation), 16, valueBytes, count, keys > 0, 1);
+        Workload workload = new Workload(Mix.only(operation), KEY_BYTES, valueBytes, count, keys > 0, 1);
         return new LoadPlan(
                 workload,
                 connections,
@@ -177,7 +179,7 @@ public record Case(
                 false,
                 clients,
                 1,
-                rate > 0 ? Math.round(rate) : scaled(warmUpOps, hasJit ? scale : scale / 20),
+                warmUpOps(scale, hasJit),
                 ops == 0 ? 0 : scaled(ops, scale),
                 time,
                 pids,
@@ -185,9 +187,21 @@ public record Case(
                 audience);
     }
 
+    private long warmUpOps(double scale, boolean hasJit) {
+        if (rate > 0) {
+            return Math.round(rate);
+        }
+        if (hasJit) {
+            return scaled(warmUpOps, scale);
+        }
+        return operation == Operation.RANGE
+                ? clients
+                : scaled(warmUpOps, scale / 20); // etcd counts each key behind a page
+    }
+
     /** The plan that writes every key once. */
     static LoadPlan fillPlan(int valueBytes, long keySpace) {
-        Workload workload = new Workload(Mix.only(Operation.PUT), 16, valueBytes, keySpace, true, 1);
+        Workload workload = new Workload(Mix.only(Operation.PUT), KEY_BYTES, valueBytes, keySpace, true, 1);
         return new LoadPlan(workload, 10, 500, 0, false, 500, 1, 0, keySpace, Duration.ofMinutes(10), List.of(), false);
     }
 

@@ -1,5 +1,6 @@
 package io.fairlead.bench.compare;
 
+import io.fairlead.bench.http2.BulkKeys;
 import io.fairlead.bench.load.Audience;
 import io.fairlead.bench.load.LoadResult;
 import io.fairlead.bench.load.LoadRun;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  */
 final class Comparison {
     private static final int WATCHED_TURNS = 7;
+    private static final long MOST_ONE_BY_ONE = 100_000;
     private static final long RECOVERY_MILLIS = 120_000;
 
     private final EventLoopGroup group;
@@ -100,8 +102,7 @@ final class Comparison {
                 all.add(new Running(contender, cluster));
                 product.prepare(cluster.awaitLeader());
                 if (!cases.stream().allMatch(Case::isCold)) {
-                    load(product, cluster, settings.anyMember())
-                            .run(Case.fillPlan(contender.valueBytes(), contender.keySpace()));
+                    fill(contender, cluster);
                 }
             }
             for (Case test : cases) {
@@ -118,6 +119,18 @@ final class Comparison {
             }
         }
         return outcomes;
+    }
+
+    private void fill(Contender contender, Cluster cluster) throws IOException, InterruptedException {
+        Product product = contender.product();
+        int valueBytes = contender.valueBytes();
+        if (contender.keySpace() > MOST_ONE_BY_ONE
+                && product.takesTransactions()
+                && BulkKeys.atOnce(Case.KEY_BYTES, valueBytes) > 1) {
+            BulkKeys.write(cluster.awaitLeader().client(), Case.KEY_BYTES, valueBytes, contender.keySpace());
+        } else {
+            load(product, cluster, settings.anyMember()).run(Case.fillPlan(valueBytes, contender.keySpace()));
+        }
     }
 
     private List<Outcome> measure(List<Running> all, Case test, int round) throws IOException, InterruptedException {

@@ -119,6 +119,11 @@ final class EtcdLike implements Product {
     }
 
     @Override
+    public boolean takesTransactions() {
+        return way == Way.GRPC;
+    }
+
+    @Override
     public void check() throws IOException {
         if (!Files.isExecutable(program)) {
             throw new IOException("there is no " + program + "; " + hint);

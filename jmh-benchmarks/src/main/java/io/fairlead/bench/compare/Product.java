@@ -35,6 +35,11 @@ interface Product {
     /** Does what a new group needs before there is load. */
     default void prepare(Member leader) throws IOException {}
 
+    /** Whether it takes etcd's transactions from anybody at its members' plain ports. */
+    default boolean takesTransactions() {
+        return false;
+    }
+
     /** Whether it is compiled while it runs, and so has to be warmed up at length. */
     default boolean hasJit() {
         return true;

@@ -1,0 +1,66 @@
+package io.fairlead.bench.http2;
+
+import io.fairlead.bench.load.Mix;
+import io.fairlead.bench.load.Operation;
+import io.fairlead.bench.load.Template;
+import io.fairlead.bench.load.Workload;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes every key of a load once, many in a transaction: one by one, ten million would take etcd half an hour. */
+public final class BulkKeys {
+    private static final int WRITERS = 16;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** What etcd allows by default. */
+    private static final int MOST_OPERATIONS = 128;
+    /** A call is one frame, of the size that every server takes. */
+    private static final int MOST_BYTES = 16_000;
+
+    private static final int AROUND_A_PUT_BYTES = 16;
+    private static final int SUCCESS = 2;
+    private static final int REQUEST_PUT = 2;
+
+    private BulkKeys() {}
+
+    /** How many puts of such keys and values one transaction takes. */
+    public static int atOnce(int keyBytes, int valueBytes) {
+        return Math.min(MOST_OPERATIONS, MOST_BYTES / (keyBytes + valueBytes + AROUND_A_PUT_BYTES));
+    }
+
+    /** Returns when all are written; {@link #atOnce} must be more than 0. */
+    public static void write(InetSocketAddress member, int keyBytes, int valueBytes, long keys)
+            throws IOException, InterruptedException {
+        Workload workload = new Workload(Mix.only(Operation.PUT), keyBytes, valueBytes, keys, true, 1);
+        int atOnce = atOnce(keyBytes, valueBytes);
+        AtomicLong next = new AtomicLong();
+        Callable<Boolean> writer = () -> {
+            Template put = EtcdRequests.template(Operation.PUT, workload);
+            for (long first = next.getAndAdd(atOnce); first < keys; first = next.getAndAdd(atOnce)) {
+                ProtoWriter txn = new ProtoWriter();
+                for (long key = first; key < Math.min(keys, first + atOnce); key++) {
+                    txn.message(SUCCESS, new ProtoWriter().bytes(REQUEST_PUT, put.fill(key)));
+                }
+                UnaryCall.call(member, EtcdRequests.path(Operation.TXN), txn.toByteArray(), PATIENCE);
+            }
+            return true;
+        };
+        ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
+        try {
+            for (Future<Boolean> written : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
+                written.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("not all keys could be written to " + member + ": " + e.getCause(), e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}
