@@ -198,7 +198,7 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
             controller().addFlowControlled(stream, this);
         } else {
             append(item);
-            if (!hasHead && item.status != null && item.bytes() <= ShortAnswers.MAX_BYTES) {
+            if (!hasHead && GrpcHeaders.OK.equals(item.status) && item.bytes() <= ShortAnswers.MAX_BYTES) {
                 connection.shortAnswers().add(this);
             } else {
                 getInLine();

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The calls of a connection that were answered in one turn, each with one short message. Those for which the client's windows have
+ * The calls of a connection that were answered well in one turn, each with one short message. Those for which the client's windows have
  * room leave in one buffer, past Netty's flow controller, which is only told what they have taken: a place in its line and a buffer
- * for each are a tenth of what a read costs. All others get in line.
+ * for each are a twentieth of what a read costs. All others get in line.
  *
  * <p><b>Threads:</b> the connection's event loop.
  */
