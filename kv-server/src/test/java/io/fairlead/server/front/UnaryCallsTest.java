@@ -17,6 +17,15 @@ import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.rpc.Unary;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;
@@ -24,6 +33,11 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,9 +115,56 @@ class UnaryCallsTest {
         }
     }
 
-    /** A client's codec ends a connection on which more comes than its window allows, and waits for ever if less is counted. */
     @Test
-    void short_answers_of_one_turn_keep_to_the_window_of_their_connection() throws Exception {
+    void short_answers_stop_at_the_window_of_a_connection_that_gives_nothing_back() throws Exception {
+        byte[] message = framed(put(4000)).getBytes();
+        DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
+        Http2Headers headers = new DefaultHttp2Headers()
+                .method("POST")
+                .scheme("http")
+                .authority("here")
+                .path("/test/Echo");
+        headers.add("content-type", "application/grpc");
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), frames.port())) {
+            socket.setSoTimeout(30_000);
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+            write(out, Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
+            int received = 0;
+            for (int stream = 1; received < Http2CodecUtil.DEFAULT_WINDOW_SIZE; stream += 2) {
+                ByteBuf block = Unpooled.buffer();
+                encoder.encodeHeaders(stream, headers, block);
+                write(out, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, stream, ByteBufUtil.getBytes(block));
+                write(out, Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream, message);
+                received += nextDataBytes(in);
+            }
+
+            assertThat(received).isEqualTo(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        }
+    }
+
+    private static void write(DataOutputStream out, int type, int flags, int stream, byte[] payload)
+            throws IOException {
+        out.writeInt(payload.length << Byte.SIZE | type);
+        out.writeByte(flags);
+        out.writeInt(stream);
+        out.write(payload);
+    }
+
+    private static int nextDataBytes(DataInputStream in) throws IOException {
+        while (true) {
+            int lengthAndType = in.readInt();
+            int length = lengthAndType >>> Byte.SIZE;
+            in.skipNBytes(Http2CodecUtil.FRAME_HEADER_LENGTH - Integer.BYTES + (long) length);
+            if ((byte) lengthAndType == Http2FrameTypes.DATA) {
+                return length;
+            }
+        }
+    }
+
+    @Test
+    void more_short_answers_in_one_turn_than_a_window_takes_all_arrive() throws Exception {
         HttpClient client = frames.client();
         for (int round = 0; round < 3; round++) {
             List<Future<Buffer>> bodies = new ArrayList<>();
