@@ -4,6 +4,8 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.WorkerExecutor;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 
 /**
@@ -19,7 +21,14 @@ final class Conversions {
     private static volatile boolean isLoaded;
 
     private final WorkerExecutor workers;
-    private int underWay;
+    private final Queue<Conversion<?>> underWay = new ArrayDeque<>();
+    private boolean isHandingOver;
+
+    private record Conversion<T>(Future<T> result, Handler<AsyncResult<T>> then) {
+        void handOver() {
+            then.handle(result);
+        }
+    }
 
     Conversions(WorkerExecutor workers) {
         this.workers = workers;
@@ -27,26 +36,39 @@ final class Conversions {
 
     /** Tells if something is being converted. */
     boolean areUnderWay() {
-        return underWay > 0;
+        return !underWay.isEmpty();
     }
 
     /** Converts something of some size, and hands over the result when all earlier ones have been handed over. */
     <T> void run(int bytes, Callable<T> conversion, Handler<AsyncResult<T>> then) {
-        if (underWay == 0 && bytes <= SHORT_BYTES && isLoaded) {
+        if (underWay.isEmpty() && bytes <= SHORT_BYTES && isLoaded) {
             then.handle(now(conversion));
             return;
         }
-        underWay++;
-        workers.executeBlocking(conversion, true).onComplete(result -> {
-            isLoaded = true;
-            underWay--;
-            then.handle(result);
-        });
+        Future<T> result = workers.executeBlocking(conversion, true);
+        underWay.add(new Conversion<>(result, then));
+        result.onComplete(done -> handOver());
+    }
+
+    /** Workers finish in order, but Vert.x does not say so in order: of a result that is there when it is asked, it tells at once. */
+    private void handOver() {
+        isLoaded = true;
+        if (isHandingOver) {
+            return;
+        }
+        isHandingOver = true;
+        try {
+            while (!underWay.isEmpty() && underWay.element().result().isComplete()) {
+                underWay.remove().handOver();
+            }
+        } finally {
+            isHandingOver = false;
+        }
     }
 
     /** Runs an action when all conversions so far have been handed over. */
     void afterwards(Runnable action) {
-        if (underWay == 0) {
+        if (underWay.isEmpty()) {
             action.run();
         } else {
             run(0, () -> "", nothing -> action.run());
