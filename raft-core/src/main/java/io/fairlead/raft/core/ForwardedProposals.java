@@ -86,6 +86,8 @@ final class ForwardedProposals {
         if (leadership != null) {
             knownFromTerm = Math.min(knownFromTerm, server.term());
             heard.put(message.life(), new Heard(message.number(), server.term()));
+            leadership.awaitsCommit(
+                    message.from(), server.log.lastIndex() + message.proposals().size());
         } else if (message.leaderTerm() < knownFromTerm) {
             return;
         }

@@ -103,6 +103,7 @@ final class LeaderReads {
         if (peer == self) {
             server.outbox.readReady(id, index);
         } else {
+            leadership.awaitsCommit(peer, index);
             server.send(new ReadIndexReply(self, peer, id, Refusal.NONE, index));
         }
     }

@@ -35,6 +35,7 @@ final class Leadership {
     private final LeaderReads reads;
     private final SnapshotOffers snapshots;
     private final Replication replication;
+    private final CommitNotices notices;
     private final QuietLeading quiet;
     private final LeadershipTransfer transfer;
     private final MembershipChange membership;
@@ -53,6 +54,7 @@ final class Leadership {
         this.reads = new LeaderReads(server, this);
         this.snapshots = new SnapshotOffers(server, this);
         this.replication = new Replication(server, this);
+        this.notices = new CommitNotices(server);
         this.quiet = new QuietLeading(server, this, now);
         this.transfer = new LeadershipTransfer(server, this);
         this.membership = new MembershipChange(server, this);
@@ -119,6 +121,19 @@ final class Leadership {
 
     long heartbeatDeadline() {
         return heartbeatDeadline;
+    }
+
+    /** When there is something to do, if nothing happens before. */
+    long nextDeadline() {
+        return Math.min(heartbeatDeadline, Math.min(transfer.deadline(), notices.deadline()));
+    }
+
+    /** Somebody at a peer waits until that knows {@code index} to be committed. */
+    void awaitsCommit(long peer, long index) {
+        Progress progress = progressOf(peer);
+        if (progress != null) {
+            progress.commitAwaited = Math.max(progress.commitAwaited, index);
+        }
     }
 
     long uncommittedBytes() {
@@ -373,6 +388,7 @@ final class Leadership {
         for (Progress progress : peers) {
             replication.send(progress, now);
         }
+        notices.send(peers, now);
     }
 
     /** The leadership is over. */

@@ -58,6 +58,8 @@ final class Progress {
     long leavesUntil = Long.MAX_VALUE;
     /** The highest commit index that was sent. */
     long commitSent;
+    /** Somebody at this peer waits until it knows that this index is committed: for a proposal, or for a read. */
+    long commitAwaited;
     /** It has answered that it is quiet, and nothing else was sent since. */
     boolean quiet;
     /** How long the peer's oldest un-synced write has been waiting, as it last said. */

@@ -124,9 +124,7 @@ public final class RaftServer {
     /** When {@link #onTick} wants to be called next. */
     public long nextDeadlineNanos() {
         Leadership leadership = leadership();
-        long deadline = leadership != null
-                ? Math.min(leadership.heartbeatDeadline(), leadership.transfer().deadline())
-                : timer.deadline();
+        long deadline = leadership != null ? leadership.nextDeadline() : timer.deadline();
         return Math.min(deadline, Math.min(repair.deadline(), reads.deadline()));
     }
 
@@ -317,6 +315,12 @@ public final class RaftServer {
     /** The same of {@link #onApplied}. */
     public boolean awaitsApplied() {
         return leadership() != null ? log.hasMoreToApply() : awaitsAsFollower();
+    }
+
+    /** The same of {@link #readIndex}: while a leader's round of reads is under way, further ones wait for its end. */
+    public boolean awaitsReads() {
+        Leadership leadership = leadership();
+        return leadership == null || leadership.reads().awaitedRound() == 0;
     }
 
     private boolean awaitsAsFollower() {

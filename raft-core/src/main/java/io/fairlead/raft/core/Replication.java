@@ -3,7 +3,6 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
-import io.fairlead.raft.message.Heartbeat;
 import java.util.List;
 
 /**
@@ -24,18 +23,13 @@ final class Replication {
         this.leadership = leadership;
     }
 
-    /** Sends a peer what it lacks and may be sent, and that what it has is committed. */
+    /** Sends a peer what it lacks and may be sent. */
     void send(Progress progress, long now) {
         while (progress.maySend()
                 && (progress.nextIndex() <= log.lastIndex() || progress.state() == Progress.State.PROBE)) {
             if (!sendNext(progress, now)) {
                 break;
             }
-        }
-        long commit = Math.min(progress.matchIndex(), log.commitIndex());
-        if (commit > progress.commitSent) {
-            progress.commitSent = commit;
-            server.send(new Heartbeat(settings.memberId(), progress.peer, server.term(), commit, 0, 0));
         }
     }
 

@@ -587,7 +587,7 @@ class MembershipScenariosTest {
         for (int i = 0; i < 5; i++) {
             scene.change(1, CHANGE, members("1 2 learners 3")).settle();
             assertThat(scene.role(3)).isEqualTo("LEARNER");
-            scene.change(1, CHANGE, members("1 2 3")).settle().propose(1).settle();
+            scene.change(1, CHANGE, members("1 2 3")).settle().propose(1).elapse(Scene.HEARTBEAT);
             assertThat(scene.log(3)).isEqualTo(scene.log(1));
         }
         assertThat(scene.core(3).configuration()).isEqualTo(members("1 2 3"));
