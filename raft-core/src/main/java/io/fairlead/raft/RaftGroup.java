@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -77,6 +78,19 @@ public interface RaftGroup<R> extends AutoCloseable {
      * @return the index, 0 or more
      */
     CompletionStage<Long> readBarrier(Consistency consistency);
+
+    /**
+     * The same, answered on the caller's own threads. If all that the read must see is applied already, the apply thread is neither
+     * woken nor waited for.
+     *
+     * @param consistency how fresh the state must be
+     * @param executor completes the stage. Is called by the threads of consensus: it must only queue, never run a task at once, wait
+     *     or refuse
+     * @return the index, 0 or more
+     */
+    default CompletionStage<Long> readBarrier(Consistency consistency, Executor executor) {
+        return readBarrier(consistency).whenCompleteAsync((index, failure) -> {}, executor);
+    }
 
     /**
      * Runs {@code read} as soon as {@code consistency} is satisfied, between two batches of commands, on the thread that

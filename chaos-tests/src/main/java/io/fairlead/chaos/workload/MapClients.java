@@ -333,13 +333,20 @@ public final class MapClients implements Workload<MapMachine.Result> {
                 Supplier<MapMachine.Result> read = () -> machine.get(input.key());
                 answer = leavesReadsToTheGroup
                         ? group.read(consistency, read)
-                        : group.readBarrier(consistency).thenApply(index -> read.get());
+                        : barrier(group, consistency).thenApply(index -> read.get());
             } else {
                 int padding = load.maxPadding() == 0 ? 0 : (int) random.below(load.maxPadding());
                 answer = group.propose(new MapCommand(serial, input).encode(padding));
             }
             BiConsumer<MapMachine.@Nullable Result, @Nullable Throwable> end = this::end;
             answer.whenComplete(end);
+        }
+
+        /** Every other one is answered on a thread of the client's. */
+        private CompletionStage<Long> barrier(RaftGroup<?> group, Consistency consistency) {
+            return serial % 2 == 0
+                    ? group.readBarrier(consistency)
+                    : group.readBarrier(consistency, task -> cluster.scheduler().after(0, LABEL, task));
         }
 
         private void end(MapMachine.@Nullable Result result, @Nullable Throwable failure) {

@@ -32,6 +32,7 @@ final class Callers<R> {
     private long sweepAtNanos = NEVER;
     private long leaderlessSince = NEVER;
     private boolean leaderChanged;
+    private boolean holdsForwarded;
 
     Callers(
             RaftConfig config,
@@ -59,6 +60,7 @@ final class Callers<R> {
     /** Proposals of another member arrived, and this one leads. */
     void gather(ForwardProposals forwarded) {
         gathering.add(forwarded, forwarded.proposals().size());
+        holdsForwarded = true;
     }
 
     /** Somebody wants to read. */
@@ -78,6 +80,7 @@ final class Callers<R> {
         }
         if (gathering.size() > 0) {
             gathering.release(underWay(), input -> propose(input, now));
+            holdsForwarded &= gathering.size() > 0;
         }
         reads.ask(server, now);
         if (leaderChanged || now >= retryAtNanos) {
@@ -98,9 +101,27 @@ final class Callers<R> {
         leaderChanged = false;
     }
 
-    /** What a proposal that arrives now could wait for: a leader's uncommitted entries, a follower's own proposals. */
+    /** How many proposals could arrive now, and would only gather. */
+    int roomToGather() {
+        return gathering.room(underWay());
+    }
+
+    /** Tells if proposals gather, or might without a word: the applier may end what they wait for. */
+    boolean mayGather() {
+        return gathering.size() > 0 || roomToGather() > 0;
+    }
+
+    /**
+     * What a proposal that arrives now could wait for: this member's own, which are applied before it anyway, and a leader's
+     * uncommitted entries. What others have forwarded does not wait for the state machine here.
+     */
     private long underWay() {
-        return server.leads() ? server.lastIndex() - server.commitIndex() : proposals.underWay() - gathering.size();
+        int own = proposals.underWay() - gathering.size();
+        if (!server.leads()) {
+            return own;
+        }
+        long uncommitted = server.lastIndex() - server.commitIndex();
+        return holdsForwarded ? uncommitted : Math.max(uncommitted, own);
     }
 
     @SuppressWarnings("unchecked") // Only proposals of this group come in.

@@ -95,6 +95,7 @@ final class Effects<R> implements Outbox, Applier.Reports {
                 host.config().requestTimeout().toNanos(),
                 pendingReads,
                 applier::offer,
+                published::appliedIndex,
                 workers.notifier(),
                 parts.random().nextId() >>> 1);
         this.questions = new Questions(parts, inbox, source);

@@ -32,6 +32,11 @@ final class Gathering {
         return proposals;
     }
 
+    /** How many more can come and would all wait, as long as so many others are under way. */
+    int room(long underWay) {
+        return (int) Math.max(0, Math.min(underWay, ENOUGH) - proposals - 1);
+    }
+
     /**
      * Lets all of them go, in their order, unless it is better to wait on.
      *

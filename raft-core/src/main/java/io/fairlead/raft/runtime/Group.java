@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -219,6 +220,15 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<Long> readBarrier(Consistency consistency) {
+        return barrier(consistency, false);
+    }
+
+    @Override
+    public CompletionStage<Long> readBarrier(Consistency consistency, Executor executor) {
+        return barrier(consistency, true).whenCompleteAsync((index, failure) -> {}, executor);
+    }
+
+    private CompletionStage<Long> barrier(Consistency consistency, boolean isRelayed) {
         if (consistency instanceof Consistency.Local) {
             return loop.isHalted()
                     ? CompletableFuture.failedFuture(hasStopped())
@@ -231,7 +241,7 @@ public final class Group<R> implements RaftGroup<R> {
             pendingReads.decrementAndGet();
             return CompletableFuture.failedFuture(overloaded(maxPendingReads + " reads"));
         }
-        ReadFuture read = new ReadFuture();
+        ReadFuture read = new ReadFuture(isRelayed);
         if (consistency instanceof Consistency.Bounded bounded) {
             return ask(read, now -> readBounded(read, bounded, now));
         }

@@ -170,7 +170,8 @@ final class GroupLoop<R> {
         changes.answer();
         announceReadiness();
         boolean awaitsAll = stopping || !(server.leads() ? announcedTerm == server.term() : !callers.awaitEntries());
-        inbox.await(awaitsAll || server.awaitsPersisted(), awaitsAll || server.awaitsApplied());
+        inbox.await(awaitsAll || server.awaitsPersisted(), awaitsAll || server.awaitsApplied() || callers.mayGather());
+        inbox.expect(awaitsAll ? 0 : callers.roomToGather(), awaitsAll || server.awaitsReads());
         callers.tellRefused(events);
         if (stopping) {
             goOnStopping(now);

@@ -32,6 +32,9 @@ final class Inbox implements FailureHandler {
     private final AtomicBoolean ending = new AtomicBoolean();
     private volatile boolean awaitsPersisted = true;
     private volatile boolean awaitsApplied = true;
+    private volatile boolean awaitsReads = true;
+    /** How many more proposals the loop need not be woken for. */
+    private final AtomicInteger roomToGather = new AtomicInteger();
     /** How many proposals wait for the end of the answers that brought them about; the applier's. */
     private int proposedByAnswered;
 
@@ -64,20 +67,30 @@ final class Inbox implements FailureHandler {
      * @param answered whether this is called by one of them, so on the applier's worker
      */
     void propose(Proposal<?> proposal, boolean answered) {
-        if (!answered) {
-            stage.offer(proposal);
-            return;
-        }
         stage.leave(proposal);
-        if (++proposedByAnswered == Gathering.ENOUGH) {
-            proposedByAnswered = 0;
+        if (answered ? isEnoughByAnswered() : !onlyGathers()) {
             stage.schedule();
         }
     }
 
+    private boolean isEnoughByAnswered() {
+        if (++proposedByAnswered < Gathering.ENOUGH) {
+            return false;
+        }
+        proposedByAnswered = 0;
+        return true;
+    }
+
+    private boolean onlyGathers() {
+        return roomToGather.get() > 0 && roomToGather.getAndDecrement() > 0;
+    }
+
     /** Somebody wants to read. */
     void read(ReadFuture read) {
-        stage.offer(read);
+        stage.leave(read);
+        if (awaitsReads) {
+            stage.schedule();
+        }
     }
 
     /** Somebody waits for {@code done}; if the group stops first it fails, and the task is not run. */
@@ -141,6 +154,18 @@ final class Inbox implements FailureHandler {
     void await(boolean persisted, boolean applied) {
         awaitsPersisted = persisted;
         awaitsApplied = applied;
+    }
+
+    /**
+     * What callers wake the loop for from now on. Whoever would only wait for the end of a round that is under way is left in the
+     * queue, where the step finds him that ends it.
+     *
+     * @param gatheringProposals how many proposals would only gather
+     * @param reads whether something could follow from a read
+     */
+    void expect(int gatheringProposals, boolean reads) {
+        roomToGather.set(gatheringProposals);
+        awaitsReads = reads;
     }
 
     /** Has the loop make a step now, even if nothing has queued. On the loop, between two steps. */

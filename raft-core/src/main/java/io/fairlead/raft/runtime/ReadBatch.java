@@ -2,7 +2,6 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.RaftException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -13,26 +12,40 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class ReadBatch {
     final long deadlineNanos;
-    private final List<CompletableFuture<Long>> reads;
+
+    /** Whether no code of a caller runs when they are answered. */
+    final boolean isRelayed;
+
+    private final List<ReadFuture> reads;
     private final AtomicInteger pendingReads;
     private final AtomicBoolean answered = new AtomicBoolean();
 
     /** {@code pendingReads} is lowered by the number of reads when they are answered. */
-    ReadBatch(List<CompletableFuture<Long>> reads, long deadlineNanos, AtomicInteger pendingReads) {
+    ReadBatch(List<ReadFuture> reads, long deadlineNanos, AtomicInteger pendingReads) {
         this.reads = reads;
+        this.isRelayed = areRelayed(reads);
         this.deadlineNanos = deadlineNanos;
         this.pendingReads = pendingReads;
+    }
+
+    private static boolean areRelayed(List<ReadFuture> reads) {
+        for (ReadFuture read : reads) {
+            if (!read.isRelayed) {
+                return false;
+            }
+        }
+        return true;
     }
 
     boolean isAnswered() {
         return answered.get();
     }
 
-    /** Releases the reads: {@code appliedIndex} is applied. Called on the apply thread. */
+    /** Releases the reads: {@code appliedIndex} is applied. Called on the apply thread, unless they {@link #isRelayed}. */
     void complete(long appliedIndex) {
         if (answered.compareAndSet(false, true)) {
             pendingReads.addAndGet(-reads.size());
-            for (CompletableFuture<Long> read : reads) {
+            for (ReadFuture read : reads) {
                 read.complete(appliedIndex);
             }
             reads.clear();
@@ -43,7 +56,7 @@ final class ReadBatch {
     void fail(RaftException failure) {
         if (answered.compareAndSet(false, true)) {
             pendingReads.addAndGet(-reads.size());
-            for (CompletableFuture<Long> read : reads) {
+            for (ReadFuture read : reads) {
                 read.completeExceptionally(failure);
             }
             reads.clear();

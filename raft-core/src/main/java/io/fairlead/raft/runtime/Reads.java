@@ -8,16 +8,16 @@ import io.fairlead.raft.spi.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The loop's side of linearizable reads: all that arrive in one step share one question to the core; a question that the
  * core refuses or gives up is asked again, under a new number, until the reads' time is over.
  *
- * <p><b>Threads:</b> the loop. The applier answers, the notifier refuses.
+ * <p><b>Threads:</b> the loop. The applier answers, unless the answer is there and only handed on; the notifier refuses.
  *
  * <p><b>Memory:</b> the number of reads is bounded where they come in; batches are dropped at the next sweep after their
  * answer.
@@ -27,8 +27,9 @@ final class Reads {
     private final long timeoutNanos;
     private final AtomicInteger pendingReads;
     private final Consumer<ApplierTask> applier;
+    private final LongSupplier appliedIndex;
     private final Worker notifier;
-    private List<CompletableFuture<Long>> arrived = new ArrayList<>();
+    private List<ReadFuture> arrived = new ArrayList<>();
     private final List<ReadBatch> all = new ArrayList<>();
     private final TreeMap<Long, List<ReadBatch>> asked = new TreeMap<>();
     private List<ReadBatch> held = new ArrayList<>();
@@ -46,28 +47,30 @@ final class Reads {
             long timeoutNanos,
             AtomicInteger pendingReads,
             Consumer<ApplierTask> applier,
+            LongSupplier appliedIndex,
             Worker notifier,
             long firstReadId) {
         this.groupId = groupId;
         this.timeoutNanos = timeoutNanos;
         this.pendingReads = pendingReads;
         this.applier = applier;
+        this.appliedIndex = appliedIndex;
         this.notifier = notifier;
         this.lastReadId = firstReadId;
     }
 
     /** A read arrived in this step. */
-    void add(CompletableFuture<Long> read) {
+    void add(ReadFuture read) {
         arrived.add(read);
     }
 
     /** A read that only waits until {@code index} is applied. */
-    void addBounded(CompletableFuture<Long> read, long index, long now) {
-        List<CompletableFuture<Long>> one = new ArrayList<>(1);
+    void addBounded(ReadFuture read, long index, long now) {
+        List<ReadFuture> one = new ArrayList<>(1);
         one.add(read);
         ReadBatch batch = new ReadBatch(one, now + timeoutNanos, pendingReads);
         all.add(batch);
-        applier.accept(new ApplierTask.Release(index, batch));
+        release(batch, index);
     }
 
     /** All inputs of the step are in: asks once for all reads that arrived. */
@@ -102,8 +105,17 @@ final class Reads {
         List<ReadBatch> reads = asked.remove(readId);
         if (reads != null) {
             for (ReadBatch batch : reads) {
-                applier.accept(new ApplierTask.Release(index, batch));
+                release(batch, index);
             }
+        }
+    }
+
+    private void release(ReadBatch batch, long index) {
+        long applied = appliedIndex.getAsLong();
+        if (batch.isRelayed && index <= applied) {
+            batch.complete(applied);
+        } else {
+            applier.accept(new ApplierTask.Release(index, batch));
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -285,6 +286,11 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     @Override
     public CompletionStage<Long> readBarrier(Consistency consistency) {
         return group.readBarrier(consistency);
+    }
+
+    @Override
+    public CompletionStage<Long> readBarrier(Consistency consistency, Executor executor) {
+        return group.readBarrier(consistency, executor);
     }
 
     @Override

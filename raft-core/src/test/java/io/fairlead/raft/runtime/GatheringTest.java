@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GatheringTest {
     private final Gathering gathering = new Gathering();
@@ -39,6 +41,20 @@ class GatheringTest {
         gathering.release(1, released::add);
 
         assertThat(released).containsExactly("one");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 10, 10_000})
+    void there_is_room_for_exactly_those_that_would_wait(int underWay) {
+        for (int room = gathering.room(underWay); room > 0; room--) {
+            gathering.add("waits", 1);
+            gathering.release(underWay, released::add);
+        }
+        assertThat(released).isEmpty();
+
+        gathering.add("last", 1);
+        gathering.release(underWay, released::add);
+        assertThat(released).endsWith("last");
     }
 
     @Test

@@ -67,6 +67,32 @@ class InboxTest {
     }
 
     @Test
+    void proposals_that_would_only_gather_come_with_the_one_that_makes_them_enough() {
+        inbox.expect(2, true);
+        inbox.propose(proposal(), false);
+        inbox.propose(proposal(), false);
+        worker.pass(1);
+        assertThat(steps).isEmpty();
+
+        inbox.propose(proposal(), false);
+        worker.pass(1);
+        assertThat(steps).containsExactly(3);
+    }
+
+    @Test
+    void whoever_waits_for_the_end_of_a_round_comes_with_the_message_that_may_end_it() {
+        inbox.expect(2, false);
+        inbox.propose(proposal(), false);
+        inbox.read(new ReadFuture(false));
+        worker.pass(1);
+        assertThat(steps).isEmpty();
+
+        inbox.receive(MESSAGE);
+        worker.pass(1);
+        assertThat(steps).containsExactly(3);
+    }
+
+    @Test
     void what_is_proposed_by_those_who_are_being_answered_comes_when_all_are() {
         inbox.await(false, false);
         inbox.propose(proposal(), true);
