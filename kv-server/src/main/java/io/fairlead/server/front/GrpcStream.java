@@ -1,5 +1,6 @@
 package io.fairlead.server.front;
 
+import io.fairlead.server.replica.Barriers;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.rpc.Code;
@@ -11,10 +12,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -321,8 +320,8 @@ final class GrpcStream implements Caller, RequestRoom.Guest {
     }
 
     @Override
-    public void behind(Supplier<? extends CompletionStage<?>> barrier, Consumer<@Nullable Throwable> then) {
-        connection.loop().barriers().behind(barrier, then);
+    public void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
+        connection.loop().barriers().behind(barriers, then);
     }
 
     @Override

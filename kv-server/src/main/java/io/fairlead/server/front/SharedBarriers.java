@@ -1,17 +1,15 @@
 package io.fairlead.server.front;
 
+import io.fairlead.server.replica.Barriers;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the linearizable reads that an event loop takes in one turn wait for one barrier, which begins when the turn has ended. The
- * first of them would wake the group and have a quorum's round to itself otherwise. They are answered in one {@link Burst}.
+ * first of them would wake the group and have a quorum's round to itself otherwise. They go on in a later turn of the same loop.
  *
  * <p><b>Threads:</b> any may ask; only those on the loop share.
  */
@@ -20,7 +18,7 @@ final class SharedBarriers {
     static final int MOST_SHARING = 4096;
 
     private final EventExecutor loop;
-    private final AtomicInteger sharing = new AtomicInteger();
+    private int sharing;
     private List<Consumer<@Nullable Throwable>> ofThisTurn = new ArrayList<>();
 
     SharedBarriers(EventExecutor loop) {
@@ -28,24 +26,24 @@ final class SharedBarriers {
     }
 
     /** As {@link io.fairlead.server.replica.Caller#behind}. */
-    void behind(Supplier<? extends CompletionStage<?>> barrier, Consumer<@Nullable Throwable> then) {
-        if (!loop.inEventLoop() || sharing.get() + ofThisTurn.size() >= MOST_SHARING) {
-            barrier.get().whenComplete((any, failure) -> then.accept(failure));
+    void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
+        if (!loop.inEventLoop() || sharing >= MOST_SHARING) {
+            barriers.begin().whenComplete((any, failure) -> then.accept(failure));
             return;
         }
         if (ofThisTurn.isEmpty()) {
-            loop.execute(() -> begin(barrier));
+            loop.execute(() -> begin(barriers));
         }
         ofThisTurn.add(then);
+        sharing++;
     }
 
-    private void begin(Supplier<? extends CompletionStage<?>> barrier) {
+    private void begin(Barriers barriers) {
         List<Consumer<@Nullable Throwable>> reads = ofThisTurn;
         ofThisTurn = new ArrayList<>();
-        sharing.addAndGet(reads.size());
-        barrier.get().whenComplete((any, failure) -> {
-            sharing.addAndGet(-reads.size());
-            Burst.of(() -> reads.forEach(read -> read.accept(failure))).run();
+        barriers.begin(loop).whenComplete((any, failure) -> {
+            sharing -= reads.size();
+            reads.forEach(read -> read.accept(failure));
         });
     }
 }

@@ -1,8 +1,6 @@
 package io.fairlead.server.replica;
 
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,11 +66,11 @@ public interface Caller {
     /**
      * Waits for a barrier that begins behind this call, as a linearizable read does. Callers that come together may share one.
      *
-     * @param barrier begins one; any caller's will do for all
+     * @param barriers any caller's will do for all
      * @param then is told why there is none, or null; called on any thread, must neither block nor throw
      */
-    default void behind(Supplier<? extends CompletionStage<?>> barrier, Consumer<@Nullable Throwable> then) {
-        barrier.get().whenComplete((any, failure) -> then.accept(failure));
+    default void behind(Barriers barriers, Consumer<@Nullable Throwable> then) {
+        barriers.begin().whenComplete((any, failure) -> then.accept(failure));
     }
 
     /** {@return where the call came from, for logs; empty if it came from nowhere} */

@@ -21,7 +21,6 @@ import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.kv.watch.WatcherStatus;
 import io.fairlead.kv.watch.Watches;
-import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
@@ -67,6 +66,7 @@ public final class Replica implements AutoCloseable {
     private static final int READER_THREADS = 2;
 
     private final RaftGroup<KvResult> group;
+    private final Barriers barriers;
     private final KvStore store;
     private final Watches watches;
     private final LeaseKeeper leases;
@@ -109,6 +109,7 @@ public final class Replica implements AutoCloseable {
             int maxRequestBytes,
             SlowCalls slowCalls) {
         this.group = group;
+        this.barriers = new GroupBarriers(group);
         this.store = machine.store();
         this.watches = machine.watches();
         this.leases = leases;
@@ -299,7 +300,7 @@ public final class Replica implements AutoCloseable {
             read(caller, length, read, done);
         } else {
             floods.reads(caller.lane());
-            caller.behind(() -> group.readBarrier(Consistency.LINEARIZABLE), failure -> {
+            caller.behind(barriers, failure -> {
                 if (failure != null) {
                     noteIfSlow(caller, request, done.beganNanos);
                     done.completeExceptionally(refusals.counted(ReplicaException.of(failure)));

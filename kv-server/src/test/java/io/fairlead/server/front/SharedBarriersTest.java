@@ -2,12 +2,14 @@ package io.fairlead.server.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.replica.Barriers;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,20 @@ class SharedBarriersTest {
     private final SharedBarriers barriers = new SharedBarriers(loop);
     private final List<CompletableFuture<Long>> begun = new CopyOnWriteArrayList<>();
     private final List<String> answered = new ArrayList<>();
+    private final Barriers group = new Barriers() {
+        @Override
+        public CompletableFuture<Long> begin() {
+            CompletableFuture<Long> barrier = new CompletableFuture<>();
+            begun.add(barrier);
+            return barrier;
+        }
+
+        @Override
+        public CompletableFuture<Long> begin(Executor executor) {
+            assertThat(executor).isSameAs(loop);
+            return begin();
+        }
+    };
 
     @AfterEach
     void stop() {
@@ -30,10 +46,10 @@ class SharedBarriersTest {
         inOneTurn(() -> read("c"));
         assertThat(begun).hasSize(2);
 
-        begun.get(0).complete(1L);
+        inOneTurn(() -> begun.get(0).complete(1L));
         assertThat(answered).containsExactly("a", "b");
 
-        begun.get(1).complete(1L);
+        inOneTurn(() -> begun.get(1).complete(1L));
         assertThat(answered).containsExactly("a", "b", "c");
     }
 
@@ -41,7 +57,7 @@ class SharedBarriersTest {
     void all_are_told_why_there_is_none() {
         inOneTurn(() -> List.of("a", "b").forEach(this::read));
 
-        begun.get(0).completeExceptionally(new IllegalStateException("no leader"));
+        inOneTurn(() -> begun.get(0).completeExceptionally(new IllegalStateException("no leader")));
 
         assertThat(answered).containsExactly("a: no leader", "b: no leader");
     }
@@ -56,20 +72,13 @@ class SharedBarriersTest {
         inOneTurn(() -> List.of("a", "b").forEach(this::read));
         assertThat(begun).hasSize(3);
 
-        begun.get(0).complete(1L);
+        inOneTurn(() -> begun.get(0).complete(1L));
         inOneTurn(() -> List.of("c", "d").forEach(this::read));
         assertThat(begun).hasSize(4);
     }
 
     private void read(String name) {
-        barriers.behind(
-                this::begin, failure -> answered.add(failure == null ? name : name + ": " + failure.getMessage()));
-    }
-
-    private CompletableFuture<Long> begin() {
-        CompletableFuture<Long> barrier = new CompletableFuture<>();
-        begun.add(barrier);
-        return barrier;
+        barriers.behind(group, failure -> answered.add(failure == null ? name : name + ": " + failure.getMessage()));
     }
 
     private void inOneTurn(Runnable reads) {
