@@ -90,9 +90,9 @@ public final class KvStore {
             if (wrong.isPresent()) {
                 return KvResult.failed(wrong.get());
             }
-            ProtoWriter out = new ProtoWriter(USUAL_RESPONSE_BYTES);
+            ProtoWriter out = new ProtoWriter(request.getRangeEnd().isEmpty() ? 0 : USUAL_RESPONSE_BYTES);
             RangeQuery.answer(keySpace, request, out);
-            return KvResult.of(keySpace.revision(), out.toByteArray());
+            return KvResult.of(keySpace.revision(), out.finish());
         });
     }
 

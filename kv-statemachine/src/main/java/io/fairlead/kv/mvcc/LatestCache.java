@@ -37,10 +37,24 @@ final class LatestCache {
         slots = new long[(setMask + 1) * WAYS * LONGS];
     }
 
-    /** Looks for a key; if it is there, the accessors tell about it. */
-    boolean find(byte[] key) {
+    /** What a key is known by here. */
+    record Name(long low, long high) {}
+
+    Name nameOf(byte[] key) {
         hash.hash(key);
-        return findHashed();
+        return new Name(hash.low(), hash.high());
+    }
+
+    /** Looks for a key; if it is there, the accessors tell about it. */
+    boolean find(Name key) {
+        int first = firstPlace(key.low);
+        for (int place = first; place < first + WAYS * LONGS; place += LONGS) {
+            if (slots[place + LOW] == key.low && slots[place + HIGH] == key.high && slots[place + MOD] != 0) {
+                found = place;
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Tells if the key is known to have no version; the other accessors say nothing then. */
@@ -65,7 +79,7 @@ final class LatestCache {
     }
 
     /** Remembers a key's newest version, which is committed. */
-    void put(byte[] key, long create, long mod, long version, int sub) {
+    void put(Name key, long create, long mod, long version, int sub) {
         if (version >>> 31 != 0) {
             remove(key);
             return;
@@ -74,37 +88,26 @@ final class LatestCache {
             if (used > setMask * WAYS / 2 && setMask + 1 < maxSets) {
                 grow();
             }
-            found = place(hash.low());
+            found = place(key.low);
         }
-        slots[found + LOW] = hash.low();
-        slots[found + HIGH] = hash.high();
+        slots[found + LOW] = key.low;
+        slots[found + HIGH] = key.high;
         slots[found + MOD] = mod;
         slots[found + CREATE] = create;
         slots[found + VERSION_AND_SUB] = version << 32 | sub;
     }
 
     /** Remembers that a key has no version that is committed. */
-    void putAbsent(byte[] key) {
+    void putAbsent(Name key) {
         put(key, 0, ABSENT, 0, 0);
     }
 
     /** Forgets a key. */
-    void remove(byte[] key) {
+    void remove(Name key) {
         if (find(key)) {
             slots[found + MOD] = 0;
             used--;
         }
-    }
-
-    private boolean findHashed() {
-        int first = firstPlace(hash.low());
-        for (int place = first; place < first + WAYS * LONGS; place += LONGS) {
-            if (slots[place + LOW] == hash.low() && slots[place + HIGH] == hash.high() && slots[place + MOD] != 0) {
-                found = place;
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Where a key that is not there can go. */

@@ -356,25 +356,22 @@ public final class MvccWriter implements KeySpace {
 
     /** The key's place among the pending changes, which knows its newest version. */
     private PendingVersion change(byte[] key) {
-        PendingVersion change = pending.get(key);
-        if (change == null) {
-            change = committed(key);
-            pending.put(key, change);
-        }
-        return change;
+        return pending.computeIfAbsent(key, this::committedVersion);
     }
 
-    private PendingVersion committed(byte[] key) {
-        if (cache.find(key)) {
+    private PendingVersion committedVersion(byte[] key) {
+        LatestCache.Name name = cache.nameOf(key);
+        if (cache.find(name)) {
             return cache.isAbsent()
-                    ? new PendingVersion()
-                    : new PendingVersion(cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
+                    ? new PendingVersion(name)
+                    : new PendingVersion(
+                            name, cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
         }
         if (buffers.hot(hot, key, Long.MAX_VALUE, found) || buffers.latest(db, null, key, false, found)) {
             return new PendingVersion(
-                    found.createRevision(), found.modRevision(), found.version(), found.sub(), found.lease());
+                    name, found.createRevision(), found.modRevision(), found.version(), found.sub(), found.lease());
         }
-        return new PendingVersion();
+        return new PendingVersion(name);
     }
 
     /** Makes everything before a revision unreadable. */
@@ -410,9 +407,9 @@ public final class MvccWriter implements KeySpace {
                 hot.remove(entry.getKey());
             }
             if (change.isLive() && change.lease == 0) {
-                cache.put(entry.getKey(), change.create, change.mod, change.version, change.sub);
+                cache.put(change.name, change.create, change.mod, change.version, change.sub);
             } else {
-                cache.remove(entry.getKey()); // has no room for a lease, which the next change must know
+                cache.remove(change.name); // has no room for a lease, which the next change must know
             }
         }
     }
@@ -442,13 +439,14 @@ public final class MvccWriter implements KeySpace {
         if (buffers.hot(hot, key, Long.MAX_VALUE, target)) {
             return true;
         }
-        if (cache.find(key) && cache.isAbsent()) {
+        LatestCache.Name name = cache.nameOf(key);
+        if (cache.find(name) && cache.isAbsent()) {
             return false;
         }
         if (buffers.latest(db, null, key, withValue, target)) {
             return true;
         }
-        cache.putAbsent(key); // Who creates a key mostly asks for it before, and who waits for one asks again.
+        cache.putAbsent(name); // Who creates a key mostly asks for it before, and who waits for one asks again.
         return false;
     }
 

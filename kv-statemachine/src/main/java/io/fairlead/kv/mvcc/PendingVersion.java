@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingVersion {
     private static final byte[] NOTHING = {};
 
+    final LatestCache.Name name;
     final boolean inDatabase;
     long create;
     long mod;
@@ -24,12 +25,14 @@ final class PendingVersion {
     private int valueLength;
 
     /** A key that is not there. */
-    PendingVersion() {
+    PendingVersion(LatestCache.Name name) {
+        this.name = name;
         inDatabase = false;
     }
 
     /** A key with its committed version. */
-    PendingVersion(long create, long mod, long version, int sub, long lease) {
+    PendingVersion(LatestCache.Name name, long create, long mod, long version, int sub, long lease) {
+        this.name = name;
         this.create = create;
         this.mod = mod;
         this.version = version;

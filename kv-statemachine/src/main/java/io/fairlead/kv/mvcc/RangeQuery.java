@@ -67,6 +67,7 @@ public final class RangeQuery {
             return;
         }
         if (passes(version, request)) {
+            out.reserve(ProtoWriter.messageSize(KVS, version.size(withValue)) + ProtoWriter.int64Size(COUNT, 1));
             version.writeTo(out, KVS, withValue);
         }
         out.int64(COUNT, 1);

@@ -23,10 +23,15 @@ public final class TxnCheck {
         if (wrong.isPresent()) {
             return wrong;
         }
-        Touched success = new Touched();
-        Touched failure = new Touched();
-        boolean isClean = success.collect(txn.getSuccessList()) && failure.collect(txn.getFailureList());
+        boolean isClean = isClean(txn.getSuccessList()) && isClean(txn.getFailureList());
         return isClean ? Optional.empty() : Optional.of(KvError.DUPLICATE_KEY);
+    }
+
+    /** Most branches do one thing, which cannot collide with another. */
+    private static boolean isClean(List<RequestOp> branch) {
+        return branch.isEmpty()
+                || (branch.size() == 1 && !branch.get(0).hasRequestTxn())
+                || new Touched().collect(branch);
     }
 
     private static Optional<KvError> checkOps(TxnRequest txn, int maxOps) {

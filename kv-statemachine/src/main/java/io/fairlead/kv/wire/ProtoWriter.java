@@ -78,6 +78,13 @@ public final class ProtoWriter {
         return size == buffer.length ? buffer : toByteArray();
     }
 
+    /** Makes room for so many more bytes: if it was empty and they are all, {@link #finish} needs no copy. */
+    public void reserve(int more) {
+        if ((long) size + more <= maxBytes) {
+            ensure(more);
+        }
+    }
+
     /** Writes an integer field, unless it is 0. */
     public void int64(int field, long value) {
         if (value != 0 && (hasRoomForNumber() || ensure(int64Size(field, value)))) {

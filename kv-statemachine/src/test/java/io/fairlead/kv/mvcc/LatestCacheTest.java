@@ -17,7 +17,7 @@ class LatestCacheTest {
         int hits = 0;
         for (int i = 1; i < 100_000; i++) {
             String name = "key" + random.nextInt(200);
-            byte[] key = name.getBytes(StandardCharsets.UTF_8);
+            LatestCache.Name key = cache.nameOf(name.getBytes(StandardCharsets.UTF_8));
             if (cache.find(key)) {
                 hits++;
                 long mod = newest.getOrDefault(name, 0L);
@@ -40,7 +40,7 @@ class LatestCacheTest {
     @Test
     void a_version_that_does_not_fit_is_not_kept() {
         LatestCache cache = new LatestCache(1 << 10);
-        byte[] key = {1};
+        LatestCache.Name key = cache.nameOf(new byte[] {1});
 
         cache.put(key, 1, 2, 3, 4);
         cache.put(key, 1, 5, 1L << 31, 0);
