@@ -14,9 +14,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class Deadlines {
     private static final long LOOK_MILLIS = 50;
+    private static final int FEW = 256;
 
     private final EventLoop loop;
     private List<GrpcStream> young = new ArrayList<>();
+    private int sweepAt = FEW;
 
     Deadlines(EventLoop loop) {
         this.loop = loop;
@@ -27,12 +29,17 @@ final class Deadlines {
         if (young.isEmpty()) {
             Future<?> unused = loop.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         }
+        if (young.size() >= sweepAt) {
+            young.removeIf(GrpcStream::hasEnded); // or the garbage collector would copy them all
+            sweepAt = Math.max(FEW, 2 * young.size());
+        }
         young.add(call);
     }
 
     private void look() {
         List<GrpcStream> calls = young;
         young = new ArrayList<>();
+        sweepAt = FEW;
         for (GrpcStream call : calls) {
             if (!call.hasEnded()) {
                 call.expireWith(loop.schedule(
