@@ -53,7 +53,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         this.key = http2.connection().newKey();
         this.door = door;
         this.loop = loop;
-        this.shortAnswers = new ShortAnswers(http2, context);
+        this.shortAnswers = new ShortAnswers(http2, context, headersEncoder);
         this.unread = door.unread().new OfConnection(context.channel().eventLoop(), this::close);
     }
 

@@ -21,8 +21,9 @@ final class GrpcHeaders {
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
     private static final AsciiString GRPC_STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString GRPC_MESSAGE = AsciiString.cached("grpc-message");
-    private static final Http2Headers OK_TRAILERS =
-            ReadOnlyHttp2Headers.trailers(false, GRPC_STATUS, AsciiString.cached("0"));
+
+    /** Behind the last message of a call that went well. */
+    static final Http2Headers OK_TRAILERS = ReadOnlyHttp2Headers.trailers(false, GRPC_STATUS, AsciiString.cached("0"));
 
     /** In front of the first message. */
     static final Http2Headers HEAD = ReadOnlyHttp2Headers.serverHeaders(false, STATUS_200, CONTENT_TYPE, GRPC);

@@ -229,9 +229,9 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
     }
 
     /** Writes all that is here, and the end of the call. */
-    void writeWhole(ByteBuf out) throws Http2Exception {
+    void writeWhole(ByteBuf out, HeaderBlocks blocks) throws Http2Exception {
         int bytes = size();
-        writeFrames(out, bytes, ShortAnswers.MAX_BYTES, status);
+        writeFrames(out, blocks, bytes, ShortAnswers.MAX_BYTES, status);
         taken(bytes);
     }
 
@@ -299,7 +299,7 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
         int frames = (now + maxFrame - 1) / maxFrame;
         ByteBuf out = context.alloc().ioBuffer(now + frames * Http2CodecUtil.FRAME_HEADER_LENGTH + 2 * HEADERS_ROOM);
         try {
-            writeFrames(out, now, maxFrame, end);
+            writeFrames(out, new HeaderBlocks(connection.headersEncoder()), now, maxFrame, end);
         } catch (Http2Exception e) {
             out.release();
             connection.http2().onError(context, true, e);
@@ -319,13 +319,14 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
         }
     }
 
-    private void writeFrames(ByteBuf out, int bytes, int maxFrame, @Nullable RpcError end) throws Http2Exception {
+    private void writeFrames(ByteBuf out, HeaderBlocks blocks, int bytes, int maxFrame, @Nullable RpcError end)
+            throws Http2Exception {
         if (end != null && bytes == 0 && !hasHead) {
-            writeHeaders(out, GrpcHeaders.trailersOnly(end), END_OF_ALL);
+            writeHeaders(out, blocks, GrpcHeaders.trailersOnly(end), END_OF_ALL);
             return;
         }
         if (!hasHead) {
-            writeHeaders(out, GrpcHeaders.HEAD, Http2Flags.END_HEADERS);
+            writeHeaders(out, blocks, GrpcHeaders.HEAD, Http2Flags.END_HEADERS);
         }
         for (int left = bytes; left > 0; left -= Math.min(maxFrame, left)) {
             int length = Math.min(maxFrame, left);
@@ -335,14 +336,14 @@ final class Outbox implements Responses, Http2RemoteFlowController.FlowControlle
             messages.copyTo(out, length);
         }
         if (end != null) {
-            writeHeaders(out, GrpcHeaders.trailers(end), END_OF_ALL);
+            writeHeaders(out, blocks, GrpcHeaders.trailers(end), END_OF_ALL);
         }
     }
 
-    private void writeHeaders(ByteBuf out, Http2Headers headers, int flags) throws Http2Exception {
+    private void writeHeaders(ByteBuf out, HeaderBlocks blocks, Http2Headers headers, int flags) throws Http2Exception {
         int start = out.writerIndex();
         out.writeInt(0).writeByte(flags).writeInt(stream.id());
-        connection.headersEncoder().encodeHeaders(stream.id(), headers, out);
+        blocks.write(stream.id(), headers, out);
         int length = out.writerIndex() - start - Http2CodecUtil.FRAME_HEADER_LENGTH;
         out.setInt(start, length << Byte.SIZE | Http2FrameTypes.HEADERS);
         if (!hasHead) {

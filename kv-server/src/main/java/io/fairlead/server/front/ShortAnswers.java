@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.ArrayList;
@@ -23,11 +24,13 @@ final class ShortAnswers {
 
     private final Http2ConnectionHandler http2;
     private final ChannelHandlerContext context;
+    private final Http2HeadersEncoder encoder;
     private final List<Outbox> answered = new ArrayList<>();
 
-    ShortAnswers(Http2ConnectionHandler http2, ChannelHandlerContext context) {
+    ShortAnswers(Http2ConnectionHandler http2, ChannelHandlerContext context, Http2HeadersEncoder encoder) {
         this.http2 = http2;
         this.context = context;
+        this.encoder = encoder;
     }
 
     /** Takes a stream of which nothing has left yet, and on which nothing will follow. */
@@ -61,8 +64,9 @@ final class ShortAnswers {
         ByteBuf out = context.alloc().ioBuffer(bytes + leaving.size() * Outbox.FRAMES_ROOM);
         try {
             controller.incrementWindowSize(connection, -bytes);
+            HeaderBlocks blocks = new HeaderBlocks(encoder);
             for (Outbox outbox : leaving) {
-                outbox.writeWhole(out);
+                outbox.writeWhole(out, blocks);
             }
         } catch (Http2Exception e) {
             out.release();
