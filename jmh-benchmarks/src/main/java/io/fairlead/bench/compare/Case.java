@@ -149,6 +149,12 @@ public record Case(
         return new Case(name, operation, clients, connections, ops / 20, 0, keys, rate, anyMember, audience, part);
     }
 
+    /** The same clients on so many times the connections, but each on one. */
+    Case spread(int times) {
+        int more = Math.min(clients, times * connections);
+        return new Case(name, operation, clients, more, warmUpOps, ops, keys, rate, anyMember, audience, time);
+    }
+
     /** The same requests when nobody watches. */
     Case unwatched() {
         return watchedBy(Audience.NONE);

@@ -65,7 +65,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--grown",
             description =
-                    "Add Fairlead with ten times the keys, with ten times the bytes of a value, and with three times the members.")
+                    "Add Fairlead with ten times the keys, the bytes of a value or the connections, and with three times the members.")
     private boolean grown;
 
     @Option(
@@ -134,6 +134,7 @@ public final class CompareCommand implements Callable<Integer> {
                     EtcdLike.fairlead(group.distribution(), fairleadFlags).by(way);
             all.add(new Contender(fairlead.apart("more-keys", all.size()), members, valueBytes, 10 * keySpace));
             all.add(new Contender(fairlead.apart("more-bytes", all.size()), members, 10 * valueBytes, keySpace));
+            all.add(new Contender(fairlead.apart("more-connections", all.size()), members, valueBytes, keySpace, 10));
             all.add(new Contender(fairlead.apart("more-members", all.size()), 3 * members, valueBytes, keySpace));
         }
         return all;

@@ -41,8 +41,16 @@ final class Comparison {
      */
     record Settings(double scale, boolean anyMember, int turns) {}
 
-    /** A product, and how large its group and its data are. */
-    record Contender(Product product, int members, int valueBytes, long keySpace) {}
+    /**
+     * A product, and how large its group and its data are.
+     *
+     * @param spread how many connections it has for each that a case names
+     */
+    record Contender(Product product, int members, int valueBytes, long keySpace, int spread) {
+        Contender(Product product, int members, int valueBytes, long keySpace) {
+            this(product, members, valueBytes, keySpace, 1);
+        }
+    }
 
     private record Running(Contender contender, Cluster cluster) {
         Product product() {
@@ -206,11 +214,12 @@ final class Comparison {
 
     private LoadResult run(Running one, Case test) throws IOException, InterruptedException {
         return load(one.product(), one.cluster(), settings.anyMember() || test.anyMember())
-                .run(test.plan(
-                        one.contender().valueBytes(),
-                        one.contender().keySpace(),
-                        settings.scale(),
-                        one.product().hasJit(),
-                        one.cluster().pids()));
+                .run(test.spread(one.contender().spread())
+                        .plan(
+                                one.contender().valueBytes(),
+                                one.contender().keySpace(),
+                                settings.scale(),
+                                one.product().hasJit(),
+                                one.cluster().pids()));
     }
 }
