@@ -33,8 +33,8 @@ final class HeaderBlocks {
         } else {
             int start = out.writerIndex();
             encoder.encodeHeaders(streamId, headers, out);
-            if (out.writerIndex() - start
-                    != headers.size()) { // Only a place in the table has one byte; else it may have changed.
+            int bytes = out.writerIndex() - start;
+            if (bytes != headers.size()) { // A place in the table has one byte. All else may have changed it.
                 head = UNKNOWN;
                 trailers = UNKNOWN;
             } else if (isHead) {
