@@ -43,7 +43,7 @@ class ArchitectureTest {
             in("service"),
             in("api", "rpc"),
             in("replica", "members", "auth"),
-            in("common", "tls", "ops", "consul", "dns", "eureka", "nacos", "zookeeper")
+            in("common", "limits", "tls", "ops", "consul", "dns", "eureka", "nacos", "zookeeper")
                     .or(resideInAnyPackage(ROOT)));
 
     @ArchTest

@@ -12,6 +12,7 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.observability.metrics.CallMetrics;
+import io.fairlead.server.observability.metrics.LimitMetrics;
 import io.fairlead.server.observability.metrics.OpenTelemetryTracer;
 import io.fairlead.server.observability.metrics.RegistryMetrics;
 import io.fairlead.server.observability.metrics.RejectionMetrics;
@@ -79,6 +80,7 @@ public record ClientEndpoints(
                 config.dataDirectory(),
                 replica::quotaBytes);
         CallMetrics.register(registry, rpcs);
+        LimitMetrics.register(registry, AllLimits.GROUPS, replica.memory());
         Gateway gateway = new Gateway(rpcs, config.maxMessageBytes());
         RejectionMetrics.register(
                 registry,

@@ -64,7 +64,7 @@ final class HttpPortRouting {
         }
         WebRoutes all = new WebRoutes();
         Stream.concat(routes.all().stream(), port.ownRoutes().all().stream())
-                .forEach(route -> all.add(route.method(), route.template(), route.handler()));
+                .forEach(route -> all.with(route.policy()).add(route.method(), route.template(), route.handler()));
         return newRouter().route(all.roots(), newDispatcher(all)).route(Gateway.ROOTS, gateway);
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.replica;
 
+import io.fairlead.server.common.Internal;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,15 @@ public interface Caller {
 
     /** Called, before its stage completes, when a write of this caller has changed the store or may still do so. */
     default void noteWrite() {}
+
+    /**
+     * Declares that the request is about to wait for a change, so that its memory counts as a subscription from now on.
+     * Throws a {@code LimitExceededException} if there is no memory for it. {@link LongPoll} calls this.
+     *
+     * @param keptBytes the heap that the handler keeps while it waits, apart from the request itself
+     */
+    @Internal
+    default void reserveForWait(long keptBytes) {}
 
     /** {@return the client address, for logs; empty for internal calls} */
     String address();

@@ -53,6 +53,11 @@ public abstract class ForwardingCaller implements Caller {
     }
 
     @Override
+    public void reserveForWait(long keptBytes) {
+        delegate.reserveForWait(keptBytes);
+    }
+
+    @Override
     public String address() {
         return delegate.address();
     }

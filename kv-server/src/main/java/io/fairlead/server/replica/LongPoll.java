@@ -2,6 +2,7 @@ package io.fairlead.server.replica;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.server.limits.LimitExceededException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +83,11 @@ public final class LongPoll {
 
     /** Waits for one change. The result is empty on timeout or cancellation. */
     public <T> CompletionStage<Optional<T>> awaitChange(ChangeSource<T> source) {
+        try {
+            caller.reserveForWait(0);
+        } catch (LimitExceededException e) {
+            return CompletableFuture.failedFuture(e);
+        }
         Waiter<T> waiter = new Waiter<>();
         Runnable unsubscribe = source.subscribe(waiter);
         // After subscribing, because a source may set a cancellation action of its own, which this one must replace.

@@ -31,6 +31,8 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
+import io.fairlead.server.common.Internal;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.members.MemberChange;
 import io.fairlead.server.members.Members;
 import java.time.Clock;
@@ -87,6 +89,7 @@ public final class Replica implements AutoCloseable {
     private final ReadExecutor readExecutor = new ReadExecutor(READER_THREADS);
     private final AtomicLong requestIds = new AtomicLong();
     private final Refusals refusals = new Refusals();
+    private final MemoryBudget memory = MemoryBudget.forHeap();
     private final FloodGate writeThrottle;
     private final ReplicaEnvironment environment;
     private volatile long servedIndex;
@@ -608,6 +611,12 @@ public final class Replica implements AutoCloseable {
     /** Audits a request that is processed elsewhere, such as authentication, with its outcome. */
     public <T> CompletionStage<T> written(Caller caller, MessageLite request, CompletionStage<T> pending) {
         return auditRecorder.recordWrite(caller, request, pending);
+    }
+
+    /** {@return the memory that this member may spend on its clients} */
+    @Internal
+    public MemoryBudget memory() {
+        return memory;
     }
 
     /** The counts of failed requests on this member. */

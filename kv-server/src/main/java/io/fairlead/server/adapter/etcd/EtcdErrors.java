@@ -5,6 +5,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.NoTokenException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.members.MemberException;
 import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.rpc.Code;
@@ -60,6 +61,9 @@ final class EtcdErrors {
                 case GIVEN_UP -> GIVEN_UP;
                 case STOPPED -> STOPPED;
             };
+        }
+        if (cause instanceof LimitExceededException exceeded) {
+            return new RpcError(Code.RESOURCE_EXHAUSTED, exceeded.getMessage());
         }
         if (cause instanceof RejectedExecutionException) {
             return TOO_MANY_REQUESTS;

@@ -2,12 +2,18 @@ package io.fairlead.server.adapter.spi;
 
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
+import io.fairlead.server.limits.LimitGroup;
 import java.util.List;
 
 /** Connects a protocol adapter to the server. There is one instance per process, so it has no state. */
 public interface AdapterModule {
     /** The adapter's options. They become flags, environment variables, file entries and lines of {@code --help}. */
     default List<Option> options() {
+        return List.of();
+    }
+
+    /** The adapter's limits. They become metrics, and a table of the manual's page of limits. */
+    default List<LimitGroup> limits() {
         return List.of();
     }
 

@@ -15,25 +15,37 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpBody {
     /** The empty body. */
-    public static final HttpBody NONE = new HttpBody(new byte[0]);
+    public static final HttpBody NONE = new HttpBody(new byte[0], null);
 
     private static final int MIN_COMPRESSION_BYTES = 1 << 10;
 
     private final byte[] plain;
+    private final @Nullable BodySource source;
     private volatile byte @Nullable [] compressed;
 
-    private HttpBody(byte[] plain) {
+    private HttpBody(byte[] plain, @Nullable BodySource source) {
         this.plain = plain;
+        this.source = source;
+    }
+
+    /** A body that is produced while it is sent. It can be sent only once, and its {@link #plain} bytes are empty. */
+    public static HttpBody streamed(BodySource source) {
+        return new HttpBody(NONE.plain, source);
+    }
+
+    /** Returns the source of a {@linkplain #streamed streamed} body, otherwise null. */
+    public @Nullable BodySource source() {
+        return source;
     }
 
     /** Wraps bytes, which must not be modified afterwards. */
     public static HttpBody of(byte[] bytes) {
-        return new HttpBody(bytes);
+        return new HttpBody(bytes, null);
     }
 
     /** A body of text in UTF-8. */
     public static HttpBody of(String text) {
-        return new HttpBody(text.getBytes(StandardCharsets.UTF_8));
+        return of(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the uncompressed bytes, which must not be modified. */

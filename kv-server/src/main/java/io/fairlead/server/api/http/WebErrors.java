@@ -4,6 +4,7 @@ import io.fairlead.kv.KvError;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.rpc.Code;
@@ -29,6 +30,9 @@ public final class WebErrors {
     private static WebResponse describe(Throwable cause) {
         if (cause instanceof WebException known) {
             return of(known.status(), String.valueOf(known.getMessage()));
+        }
+        if (cause instanceof LimitExceededException exceeded) {
+            return of(exceeded.isTemporary() ? 503 : 413, exceeded.getMessage());
         }
         if (cause instanceof AuthException denied) {
             return denied(denied.reason());

@@ -20,10 +20,10 @@ import java.util.Set;
  * <p><b>Threads:</b> filled before the first request; read by any.
  */
 public final class WebRoutes {
-    private final List<Route> routes = new ArrayList<>();
-    private final Map<Integer, List<SegmentRoute>> bySegmentCount = new HashMap<>();
-
-    private final List<WildcardRoute> wildcardRoutes = new ArrayList<>();
+    private final List<Route> routes;
+    private final Map<Integer, List<SegmentRoute>> bySegmentCount;
+    private final List<WildcardRoute> wildcardRoutes;
+    private final RoutePolicy policy;
 
     private record SegmentRoute(Route route, List<String> parts) {}
 
@@ -44,8 +44,9 @@ public final class WebRoutes {
      * @param method for example {@code GET}
      * @param template the path, in which {@code {name}} matches any non-empty segment
      * @param handler handles the matching requests
+     * @param policy how requests are admitted
      */
-    public record Route(String method, String template, WebHandler handler) {}
+    public record Route(String method, String template, WebHandler handler, RoutePolicy policy) {}
 
     /**
      * The route that matches a request.
@@ -55,9 +56,35 @@ public final class WebRoutes {
      */
     public record Match(Route route, Map<String, String> parameters) {}
 
+    /** Creates an empty table. */
+    public WebRoutes() {
+        this(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), RoutePolicy.DEFAULT);
+    }
+
+    private WebRoutes(
+            List<Route> routes,
+            Map<Integer, List<SegmentRoute>> bySegmentCount,
+            List<WildcardRoute> wildcardRoutes,
+            RoutePolicy policy) {
+        this.routes = routes;
+        this.bySegmentCount = bySegmentCount;
+        this.wildcardRoutes = wildcardRoutes;
+        this.policy = policy;
+    }
+
+    /** Returns a view of this table that adds routes with another policy. */
+    public WebRoutes with(RoutePolicy newPolicy) {
+        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, newPolicy);
+    }
+
+    /** Returns a view of this table that adds routes which need no credentials. */
+    public WebRoutes forEverybody() {
+        return with(policy.withAccess(RoutePolicy.Access.EVERYBODY));
+    }
+
     /** Adds a route. The first matching route wins, except that wildcard routes are tried last. */
     public WebRoutes add(String method, String template, WebHandler handler) {
-        Route route = new Route(method, template, handler);
+        Route route = new Route(method, template, handler, policy);
         routes.add(route);
         List<String> parts = split(template);
         String last = parts.get(parts.size() - 1);

@@ -1,0 +1,23 @@
+package io.fairlead.server.limits;
+
+/** Rejects a request because of a {@link Limit}, which the message names. The step that throws it has had no effect. */
+public final class LimitExceededException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final boolean isTemporary;
+
+    LimitExceededException(String message, boolean isTemporary) {
+        super(message, null, false, false);
+        this.isTemporary = isTemporary;
+    }
+
+    /** Whether the same request may succeed later, or at another member. */
+    public boolean isTemporary() {
+        return isTemporary;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+}

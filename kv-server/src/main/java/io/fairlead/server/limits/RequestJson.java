@@ -1,0 +1,41 @@
+package io.fairlead.server.limits;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.common.Json;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Parses JSON that a client has sent. A tree can be 50 times as large as its text, so its size is limited first. */
+public final class RequestJson {
+    private RequestJson() {}
+
+    /** Returns the tree, which is a missing node for empty input. Throws {@link LimitExceededException} past a limit. */
+    public static JsonNode parse(byte[] json) throws IOException {
+        check(json);
+        return Json.MAPPER.readTree(json);
+    }
+
+    /** Checks only the limits, for a caller that binds the text to a class. Its parser reports syntax errors. */
+    public static void check(byte[] json) {
+        if (json.length <= MemoryLimits.JSON_DEPTH.max()) {
+            return;
+        }
+        try (JsonParser parser = Json.MAPPER.createParser(json)) {
+            long tokens = 0;
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                MemoryLimits.JSON_TOKENS.check(++tokens);
+                if (token.isStructStart()) {
+                    MemoryLimits.JSON_DEPTH.check(parser.getParsingContext().getNestingDepth());
+                }
+            }
+        } catch (JsonProcessingException | CharConversionException e) {
+            // The caller's parser fails at the same place.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.fairlead.server.limits;
+
+import java.util.Comparator;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * The threads for work that must not run on an event loop, the apply thread, the watch thread or the store's readers.
+ * They belong to the process, like its cores and its heap, and end when they are idle.
+ *
+ * <p>Do not use the default executor of {@link CompletableFuture}: with two cores it starts a thread for every task.
+ */
+public final class WorkerPools {
+    private static final int THREADS =
+            Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+
+    /** For encoding and compressing responses: work whose time is proportional to a size that the member limits. */
+    public static final Executor RENDER = pool("render", new LinkedBlockingQueue<>());
+
+    private static final ThreadPoolExecutor COSTLY = pool(
+            "costly-work",
+            new PriorityBlockingQueue<>(16, Comparator.comparingLong(task -> ((CostlyTask) task).inputBytes())));
+
+    private record CostlyTask(long inputBytes, Runnable work) implements Runnable {
+        @Override
+        public void run() {
+            work.run();
+        }
+    }
+
+    private WorkerPools() {}
+
+    /**
+     * Runs work whose cost the client controls: a diff, a filter, a syntax check, an import. Tasks with small inputs go
+     * first. The work must bound its own effort, to well under a second.
+     *
+     * @return a stage that fails with a temporary {@link LimitExceededException} if too many tasks are queued
+     */
+    public static <T> CompletionStage<T> costly(long inputBytes, Supplier<T> work) {
+        if (COSTLY.getQueue().size() >= MemoryLimits.COSTLY_TASKS.max()) {
+            return CompletableFuture.failedFuture(MemoryLimits.COSTLY_TASKS.busy(MemoryLimits.COSTLY_TASKS.maxText()));
+        }
+        return CompletableFuture.supplyAsync(work, task -> COSTLY.execute(new CostlyTask(inputBytes, task)));
+    }
+
+    private static ThreadPoolExecutor pool(String name, BlockingQueue<Runnable> queue) {
+        AtomicInteger started = new AtomicInteger();
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS, queue, task -> {
+            Thread thread = new Thread(task, name + "-" + started.getAndIncrement());
+            thread.setDaemon(true);
+            return thread;
+        });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}
