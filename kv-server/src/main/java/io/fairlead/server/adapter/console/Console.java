@@ -5,6 +5,7 @@ import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.WorkerPools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -54,11 +55,12 @@ public final class Console {
 
     /** Adds the routes. */
     public void addTo(WebRoutes routes) {
-        routes.add("GET", "/", Console::redirectRoot);
-        routes.add("GET", ROOT, request -> serveFile(request, INDEX));
-        routes.add("GET", ROOT + "/{file}", request -> serveFile(request, request.parameter("file")));
-        routes.add("GET", ROOT + "/lib/{library}/{file}", request -> serveLibraryFile(request, ""));
-        routes.add("GET", ROOT + "/lib/{library}/{folder}/{file}", request -> serveLibraryFile(request, "folder"));
+        WebRoutes open = routes.forEverybody();
+        open.add("GET", "/", Console::redirectRoot);
+        open.add("GET", ROOT, request -> serveFile(request, INDEX));
+        open.add("GET", ROOT + "/{file}", request -> serveFile(request, request.parameter("file")));
+        open.add("GET", ROOT + "/lib/{library}/{file}", request -> serveLibraryFile(request, ""));
+        open.add("GET", ROOT + "/lib/{library}/{folder}/{file}", request -> serveLibraryFile(request, "folder"));
     }
 
     /** Redirects browsers to the console. Other clients get 404, as with etcd. */
@@ -91,10 +93,12 @@ public final class Console {
         WebResponse cached = files.get(folder + name);
         return cached != null
                 ? conditionalResponse(request, cached).toFuture()
-                : CompletableFuture.supplyAsync(() -> {
-                    WebResponse read = load(folder + name);
-                    return read == null ? notFound(request) : conditionalResponse(request, read);
-                });
+                : CompletableFuture.supplyAsync(
+                        () -> {
+                            WebResponse read = load(folder + name);
+                            return read == null ? notFound(request) : conditionalResponse(request, read);
+                        },
+                        WorkerPools.RENDER);
     }
 
     private static WebResponse conditionalResponse(WebRequest request, WebResponse file) {

@@ -4,6 +4,7 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.WorkerPools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -21,10 +22,11 @@ public final class OpenApiRoutes {
 
     /** Adds its route. */
     public static void addTo(WebRoutes routes) {
-        routes.add(
-                "GET",
-                RegistryRoutes.ROOT + "/openapi.json",
-                request -> CompletableFuture.supplyAsync(() -> LazyResponse.RESPONSE));
+        routes.forEverybody()
+                .add(
+                        "GET",
+                        RegistryRoutes.ROOT + "/openapi.json",
+                        request -> CompletableFuture.supplyAsync(() -> LazyResponse.RESPONSE, WorkerPools.RENDER));
     }
 
     /** Built on the first request, because it would add noticeably to a member's startup time. */
