@@ -1,11 +1,42 @@
 package io.fairlead.server.service.registry;
 
+import io.fairlead.server.limits.Limit;
 import io.fairlead.server.limits.LimitGroup;
 
 /** The limits of the service registry. */
 public final class RegistryLimits {
     /** The limits of this class. */
     public static final LimitGroup GROUP = new LimitGroup("Service registry");
+
+    static final Limit NAME = GROUP.number(
+            "registry_name_characters", "Length of a namespace, group, service name or instance ID", 1024, "characters");
+    static final Limit WEIGHT = GROUP.number("registry_weight", "Weight of an instance", 1_000_000, "");
+    static final Limit CHECK_SECONDS = GROUP.number(
+            "registry_check_seconds", "Interval or timeout of a health check", 3600, "s", "Longer ones are shortened.");
+    static final Limit FURTHER_CHECKS =
+            GROUP.number("registry_further_checks", "Number of additional health checks of an instance", 7, "");
+
+    /** The health checks that the leader runs at the same time. */
+    public static final Limit PROBES = GROUP.number(
+            "registry_concurrent_probes", "Number of concurrent health probes", 256, "", "Further probes wait.");
+
+    /** What a gRPC health probe reads from an instance. */
+    public static final Limit PROBE_RESPONSE = GROUP.bytes(
+            "registry_probe_response_bytes", "Size of the response to a gRPC health probe", 4 << 10, "The probe fails.");
+
+    /** The {@code count} of a request to resolve a service. */
+    public static final Limit RESOLVED_INSTANCES =
+            GROUP.number("registry_resolved_instances", "Number of instances in one `/resolve` response", 1_000, "");
+
+    /** The {@code limit} of a request for past events. */
+    public static final Limit HISTORY_EVENTS =
+            GROUP.number("registry_history_events", "Number of events in one page of the event history", 1_000, "");
+
+    static final Limit HISTORY_BYTES = GROUP.bytes(
+            "registry_history_bytes",
+            "Memory for one page of the event history",
+            8 << 20,
+            "Older events are left out.");
 
     private RegistryLimits() {}
 }
