@@ -28,10 +28,11 @@ import java.util.concurrent.CompletionStage;
 public record AutopilotRoutes(Replica replica, PeerFanOut peers) {
     /** Adds the route. */
     public void addTo(WebRoutes routes) {
-        routes.add(
-                "GET",
-                ConsulRoutes.ROOT + "/operator/autopilot/health",
-                ConsulResponses.withErrorMapping(this::health));
+        routes.with(ConsulResponses.POLICY)
+                .add(
+                        "GET",
+                        ConsulRoutes.ROOT + "/operator/autopilot/health",
+                        ConsulResponses.withErrorMapping(this::health));
     }
 
     private CompletionStage<WebResponse> health(WebRequest request) {

@@ -6,6 +6,7 @@ import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.consul.ConsulRules;
+import io.fairlead.server.limits.LimitGroup;
 import java.util.List;
 
 /** Consul's HTTP API. */
@@ -31,6 +32,11 @@ public final class ConsulModule implements AdapterModule {
     @Override
     public void validate(OptionValues values, List<String> problems) {
         values.number(PORT, 0, OptionValues.MAX_PORT, problems);
+    }
+
+    @Override
+    public List<LimitGroup> limits() {
+        return List.of(ConsulLimits.GROUP);
     }
 
     /** Reads the options for {@code ClientRules}. */

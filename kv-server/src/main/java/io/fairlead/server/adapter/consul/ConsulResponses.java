@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.KvError;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.OutcomeHeaders;
+import io.fairlead.server.api.http.RequestFields;
+import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebHandler;
@@ -18,6 +20,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Builds responses in Consul's format. Errors are plain text, and many clients match on their wording. */
 final class ConsulResponses {
@@ -27,7 +30,20 @@ final class ConsulResponses {
     /** The empty response to a successful request. */
     static final WebResponse OK = WebResponse.empty(200);
 
+    /** Consul clients send their token in a header of their own, or in the query. */
+    static final RoutePolicy POLICY =
+            RoutePolicy.DEFAULT.withErrors(ConsulResponses::error).withToken(ConsulResponses::token);
+
     private ConsulResponses() {}
+
+    private static @Nullable String token(RequestFields query, RequestFields headers) {
+        String token = headers.get("x-consul-token");
+        return token == null ? query.get("token") : token;
+    }
+
+    private static WebResponse error(Throwable failure) {
+        return OutcomeHeaders.of(Failures.unwrap(failure), errorResponse(failure));
+    }
 
     static WebResponse json(JsonNode json) {
         try {
@@ -57,8 +73,7 @@ final class ConsulResponses {
             } catch (RuntimeException e) {
                 response = CompletableFuture.failedFuture(e);
             }
-            return response.exceptionally(
-                    failure -> OutcomeHeaders.of(Failures.unwrap(failure), errorResponse(failure)));
+            return response.exceptionally(ConsulResponses::error);
         };
     }
 

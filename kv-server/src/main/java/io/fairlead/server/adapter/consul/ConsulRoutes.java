@@ -31,7 +31,8 @@ public final class ConsulRoutes {
     }
 
     /** Adds the routes. */
-    public void addTo(WebRoutes routes) {
+    public void addTo(WebRoutes table) {
+        WebRoutes routes = table.with(ConsulResponses.POLICY);
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
         new AgentRoutes(registry, new ServiceIdIndex(registry)).addTo(routes);
         new ConsulCatalogRoutes(registry, blockingQueries).addTo(routes);

@@ -5,6 +5,7 @@ import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
+import io.fairlead.server.limits.LimitGroup;
 import java.util.List;
 
 /** The keys API of etcd 2, if it is enabled. */
@@ -18,6 +19,11 @@ public final class Etcd2Module implements AdapterModule {
     @Override
     public List<Option> options() {
         return List.of(ENABLED);
+    }
+
+    @Override
+    public List<LimitGroup> limits() {
+        return List.of(Etcd2Limits.GROUP);
     }
 
     /** Reads the options for {@code ClientRules}. */

@@ -12,6 +12,7 @@ import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
+import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
@@ -40,7 +41,9 @@ public final class KeysRoutes {
     }
 
     /** Adds the routes. */
-    public void addTo(WebRoutes routes) {
+    public void addTo(WebRoutes table) {
+        WebRoutes routes = table.with(
+                RoutePolicy.DEFAULT.withErrors(failure -> KeysException.toResponse(failure, replica.revision())));
         for (String method : List.of("GET", "PUT", "POST", "DELETE")) {
             routes.add(method, "/v2/keys/{key*}", request -> {
                 long index = replica.revision(); // Clients watch from this index if a key is not found.
