@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
 import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -43,12 +44,13 @@ public final class EurekaRoutes {
         for (String root : BASES) {
             String app = root + "/apps/{app}";
             String instance = app + "/{id}";
+            routes.with(RoutePolicy.DEFAULT.withErrors(EurekaRoutes::errorWithoutBody))
+                    .add("PUT", instance, this::renew);
             routes.add("GET", root + "/apps", queries::allApplications)
                     .add("GET", root + "/apps/delta", queries::applicationsDelta)
                     .add("GET", app, queries::application)
                     .add("POST", app, this::register)
                     .add("GET", instance, queries::instance)
-                    .add("PUT", instance, this::renew)
                     .add("DELETE", instance, this::cancel)
                     .add("PUT", instance + "/status", this::overrideStatus)
                     .add("DELETE", instance + "/status", this::deleteStatusOverride)
@@ -96,14 +98,18 @@ public final class EurekaRoutes {
         });
     }
 
-    /** Never returns a body, because Netflix's client parses any body as an instance, even an error message. */
+    /** Netflix's client parses any body of a heartbeat's response as an instance, even an error message. */
+    private static WebResponse errorWithoutBody(Throwable failure) {
+        WebResponse response = WebErrors.of(failure);
+        return new WebResponse(response.status(), response.headers(), "", HttpBody.NONE, null);
+    }
+
     private CompletionStage<WebResponse> renew(WebRequest request) {
         return registrations
                 .renew(request.caller(), instanceKey(request), dirtyTimestamp(request))
                 .handle((isKnown, failure) -> {
                     if (failure != null) {
-                        WebResponse response = WebErrors.of(failure);
-                        return new WebResponse(response.status(), response.headers(), "", HttpBody.NONE, null);
+                        return errorWithoutBody(failure);
                     }
                     if (isKnown) {
                         replicator.replicate(request, instanceKey(request), ReplicationAction.HEARTBEAT);

@@ -43,7 +43,7 @@ public final class NacosAdapter {
     /** Adds the RPCs and routes; {@code tokenTtl} is the lifetime of an access token. */
     public void addTo(Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
         grpcService.addTo(rpcs);
-        NacosHttpApi api = new NacosHttpApi(routes, new BasicAuthenticator(authenticator));
+        NacosHttpApi api = new NacosHttpApi(routes, new BasicAuthenticator(authenticator), false);
         ZipImporter imports = new ZipImporter(documents.center());
         imports.addTo(routes);
         new NacosInstanceRoutes(catalog.registry(), catalog, pushes).addTo(api);

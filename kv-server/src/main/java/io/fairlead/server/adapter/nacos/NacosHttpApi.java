@@ -8,6 +8,8 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.FormFields;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.OutcomeHeaders;
+import io.fairlead.server.api.http.RequestFields;
+import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
@@ -21,19 +23,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Applies Nacos's HTTP conventions to routes: path prefixes, authentication, and result and error formats. */
-record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator) {
+record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, boolean isOpen) {
     static final String ROOT = "/nacos";
+
+    /** Returns a view that adds routes which need no credentials. */
+    NacosHttpApi forEverybody() {
+        return new NacosHttpApi(routes, authenticator, true);
+    }
 
     /** Adds a route. Routes of v1 are also served without {@code /nacos}, as gateways mount them. */
     NacosHttpApi add(String method, String path, Function<NacosHttpRequest, CompletionStage<WebResponse>> handler) {
         boolean isV1 = path.startsWith("/v1/");
+        RoutePolicy policy = RoutePolicy.DEFAULT.withErrors(failure -> errorResponse(failure, isV1));
+        WebRoutes table = routes.with(
+                isOpen
+                        ? policy.withAccess(RoutePolicy.Access.EVERYBODY)
+                        : policy.withAccess(RoutePolicy.Access.USERS_WITH_FORM_CREDENTIALS)
+                                .withToken(NacosHttpApi::findToken));
         WebHandler webHandler = request -> completedFuture(request)
                 .thenCompose(this::authenticate)
                 .thenCompose(handler)
-                .exceptionally(failure -> errorResponse(failure, isV1));
-        routes.add(method, ROOT + path, webHandler);
+                .exceptionally(policy.errors());
+        table.add(method, ROOT + path, webHandler);
         if (isV1) {
-            routes.add(method, path, webHandler);
+            table.add(method, path, webHandler);
         }
         return this;
     }
@@ -67,12 +80,20 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator) {
         return WebResponse.of(200, WebResponse.JSON + ";charset=UTF-8", HttpBody.of(json.toString()));
     }
 
+    private static @Nullable String findToken(RequestFields query, RequestFields headers) {
+        return headers.find("accessToken")
+                .or(() -> query.find("accessToken"))
+                .filter(token -> !token.equals(TokenCaller.ANONYMOUS_TOKEN))
+                .orElse(null);
+    }
+
     private CompletionStage<NacosHttpRequest> authenticate(WebRequest request) {
         NacosHttpRequest call = new NacosHttpRequest(new FormFields(request), request.headers(), request.caller());
+        if (isOpen) {
+            return completedFuture(call);
+        }
         String token = call.header("accessToken");
-        boolean hasPassword = token.isEmpty()
-                && call.form().get("username") != null
-                && !request.path().endsWith("/login");
+        boolean hasPassword = token.isEmpty() && call.form().get("username") != null;
         return (hasPassword
                         ? authenticator.authenticate(call.caller(), basicCredentials(call))
                         : completedFuture(token))

@@ -25,11 +25,12 @@ import java.util.stream.Stream;
 /** Nacos HTTP routes for login, server health and namespaces. */
 record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter center, Duration tokenTtl) {
     void addTo(NacosHttpApi api) {
+        NacosHttpApi open = api.forEverybody();
         for (String path : List.of("/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login")) {
-            api.add("POST", path, request -> login(api.authenticator(), request));
+            open.add("POST", path, request -> login(api.authenticator(), request));
         }
         String namespaces = "/v1/console/namespaces";
-        api.addResultRoutes("GET", request -> completedFuture(status()), "/v1/ns/operator/metrics")
+        open.addResultRoutes("GET", request -> completedFuture(status()), "/v1/ns/operator/metrics")
                 .addResultRoutes(
                         "GET",
                         request -> completedFuture("OK"),
@@ -41,8 +42,8 @@ record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter cen
                         "GET",
                         request -> completedFuture(
                                 NacosHttpApi.object().put("version", "2.5.1").put("standalone_mode", "cluster")),
-                        "/v1/console/server/state")
-                .addResultRoutes("GET", this::listNamespaces, namespaces)
+                        "/v1/console/server/state");
+        api.addResultRoutes("GET", this::listNamespaces, namespaces)
                 .addResultRoutes("POST", this::putNamespace, namespaces)
                 .addResultRoutes("PUT", this::putNamespace, namespaces)
                 .addResultRoutes(

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.ImportReport;
+import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -39,10 +40,12 @@ record ZipImporter(ConfigCenter center) {
     private record Step(DocumentId id, DocumentDraft draft, Effect effect) {}
 
     void addTo(WebRoutes routes) {
-        routes.add(
-                "POST",
-                NacosHttpApi.ROOT + "/import",
-                request -> previewOrApply(request).exceptionally(failure -> NacosHttpApi.errorResponse(failure, true)));
+        RoutePolicy policy = RoutePolicy.DEFAULT.withErrors(failure -> NacosHttpApi.errorResponse(failure, true));
+        routes.with(policy)
+                .add(
+                        "POST",
+                        NacosHttpApi.ROOT + "/import",
+                        request -> previewOrApply(request).exceptionally(policy.errors()));
     }
 
     /** Fairlead's import endpoint: reports what would change, and applies it with {@code ?apply}. */
