@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Test;
 class ClientRulesTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final int METRICS_PORT = FreePort.next();
+    private static final int CONSOLE_PORT = FreePort.next();
+    private static final String LISTED = "https://example.org";
 
     private static TestMember member;
 
@@ -22,6 +25,7 @@ class ClientRulesTest {
     static void start() throws IOException {
         member = new TestMember(
                 "--listen-metrics-urls=http://127.0.0.1:" + METRICS_PORT,
+                "--console-port=" + CONSOLE_PORT,
                 "--cors=https://example.org",
                 "--host-whitelist=127.0.0.1",
                 "--enable-grpc-gateway=false");
@@ -41,15 +45,18 @@ class ClientRulesTest {
 
     @Test
     void metrics_have_a_port_of_their_own_where_nothing_else_is() throws Exception {
-        assertThat(get("127.0.0.1", METRICS_PORT, "/metrics", "x").body()).contains("etcd_server_has_leader 1");
-        assertThat(get("127.0.0.1", METRICS_PORT, "/health", "x").statusCode()).isEqualTo(200);
-        assertThat(get("127.0.0.1", METRICS_PORT, "/v3/kv/range", "x").statusCode())
+        assertThat(get("127.0.0.1", METRICS_PORT, "/metrics", LISTED).body()).contains("etcd_server_has_leader 1");
+        assertThat(get("127.0.0.1", METRICS_PORT, "/health", LISTED).statusCode())
+                .isEqualTo(200);
+        assertThat(get("127.0.0.1", METRICS_PORT, "/v3/kv/range", LISTED).statusCode())
                 .isEqualTo(404);
     }
 
     @Test
     void without_the_gateway_there_is_no_json() throws Exception {
-        assertThat(get("127.0.0.1", member.port(), "/v3/kv/range", "x").statusCode())
+        assertThat(get("127.0.0.1", member.port(), "/v3/kv/range", LISTED).statusCode())
+                .isEqualTo(404);
+        assertThat(get("127.0.0.1", CONSOLE_PORT, "/v3/kv/range", LISTED).statusCode())
                 .isEqualTo(404);
         assertThat(member.put("k", 0).getHeader().getRevision()).isPositive();
     }
@@ -67,8 +74,35 @@ class ClientRulesTest {
     }
 
     @Test
+    void every_port_rejects_an_origin_that_is_not_listed() throws Exception {
+        for (int port : new int[] {member.port(), CONSOLE_PORT, METRICS_PORT}) {
+            HttpResponse<String> response = get("127.0.0.1", port, "/health", "https://example.com");
+
+            assertThat(response.statusCode()).isEqualTo(403);
+            assertThat(response.body()).contains("--cors");
+        }
+    }
+
+    @Test
+    void a_preflight_request_allows_the_methods_and_headers_of_all_apis() throws Exception {
+        HttpRequest preflight = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.port() + "/v1/kv/a"))
+                .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                .header("origin", LISTED)
+                .header("access-control-request-method", "PATCH")
+                .header("access-control-request-headers", "x-consul-token,accesstoken")
+                .build();
+
+        HttpHeaders headers =
+                CLIENT.send(preflight, HttpResponse.BodyHandlers.discarding()).headers();
+
+        assertThat(headers.firstValue("access-control-allow-methods").orElseThrow())
+                .contains("PATCH");
+        assertThat(headers.firstValue("access-control-allow-headers")).hasValue("x-consul-token,accesstoken");
+    }
+
+    @Test
     void whoever_calls_it_by_another_name_is_sent_away() throws Exception {
-        HttpResponse<String> answer = get("localhost", member.port(), "/health", "x");
+        HttpResponse<String> answer = get("localhost", member.port(), "/health", LISTED);
 
         assertThat(answer.statusCode()).isEqualTo(421);
         assertThat(answer.body()).contains("Host 'localhost' is not allowed", "--host-whitelist");

@@ -21,6 +21,7 @@ import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.rpc.Tracer;
+import io.fairlead.server.transport.BrowserPolicy;
 import io.fairlead.server.transport.GrpcDispatcher;
 import io.fairlead.server.transport.OpsEndpoints;
 import io.fairlead.server.transport.TransportServer;
@@ -94,6 +95,7 @@ public record ClientEndpoints(
         TransportServer frontEnd = TransportServer.open(
                 config,
                 tls.clients(),
+                BrowserPolicy.of(config, () -> consensus.store().accounts().isEnabled()),
                 grpc,
                 routing.clientPortRouter(),
                 opsEndpoints,

@@ -37,7 +37,7 @@ final class HttpPortRouting {
     }
 
     private HttpRouter newRouter() {
-        return new HttpRouter(opsEndpoints).allowOrigins(config.clients().allowedOrigins());
+        return new HttpRouter(opsEndpoints);
     }
 
     private HttpDispatcher newDispatcher(WebRoutes served) {
@@ -46,9 +46,11 @@ final class HttpPortRouting {
 
     /** The router for the client ports, with all routes. */
     HttpRouter clientPortRouter() {
-        return newRouter()
-                .route(routes.roots(), newDispatcher(routes))
-                .route(config.clients().hasJsonGateway() ? Gateway.ROOTS : List.of(), gateway);
+        return newRouter().route(routes.roots(), newDispatcher(routes)).route(gatewayRoots(), gateway);
+    }
+
+    private List<String> gatewayRoots() {
+        return config.clients().hasJsonGateway() ? Gateway.ROOTS : List.of();
     }
 
     /** The HTTP ports that adapters have registered. */
@@ -65,6 +67,6 @@ final class HttpPortRouting {
         WebRoutes all = new WebRoutes();
         Stream.concat(routes.all().stream(), port.ownRoutes().all().stream())
                 .forEach(route -> all.with(route.policy()).add(route.method(), route.template(), route.handler()));
-        return newRouter().route(all.roots(), newDispatcher(all)).route(Gateway.ROOTS, gateway);
+        return newRouter().route(all.roots(), newDispatcher(all)).route(gatewayRoots(), gateway);
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.settings;
 
+import io.fairlead.server.ClientRules;
 import io.fairlead.server.common.option.Option;
 import java.util.List;
 import java.util.Locale;
@@ -44,6 +45,8 @@ public enum Program {
             case HEARTBEAT_INTERVAL -> "50";
             case ELECTION_TIMEOUT -> "150";
             case AUTO_COMPACTION_RETENTION -> "auto";
+            case CORS -> ClientRules.OWN_ORIGIN;
+            case HOST_WHITELIST -> ClientRules.AUTOMATIC_HOSTS;
             case LOG_FORMAT -> "console";
             case DISTRIBUTED_TRACING_SERVICE_NAME -> "fairlead";
             default -> setting.defaultValue();

@@ -134,14 +134,15 @@ public enum Setting implements Option {
             OptionGroup.CLIENTS,
             LIST,
             "*",
-            "Origins from which browsers may send cross-origin (CORS) requests, for example"
-                    + " https://example.org. * allows all origins."),
+            "Origins whose web pages may send requests, for example https://example.org. Requests from other pages are"
+                    + " rejected. The member's own origin (self) is always allowed. * allows all origins."),
     HOST_WHITELIST(
             OptionGroup.CLIENTS,
             LIST,
             "*",
             "Host names that are accepted in the Host header of HTTP requests without TLS, to"
-                    + " prevent DNS rebinding. * allows all names."),
+                    + " prevent DNS rebinding. With auto in the list, only browsers are checked, and only on loopback"
+                    + " while authentication is disabled. * allows all names."),
     WARNING_UNARY_REQUEST_DURATION(
             OptionGroup.LOGGING,
             DURATION,

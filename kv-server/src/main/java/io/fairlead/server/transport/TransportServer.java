@@ -64,6 +64,7 @@ public final class TransportServer implements AutoCloseable {
     public static TransportServer open(
             ServerConfig config,
             Optional<TlsPort> tls,
+            BrowserPolicy browsers,
             GrpcDispatcher grpcDispatcher,
             Handler<HttpServerRequest> httpHandler,
             Handler<HttpServerRequest> metrics,
@@ -75,6 +76,7 @@ public final class TransportServer implements AutoCloseable {
                 config.listenClients(),
                 config.clients(),
                 clients,
+                browsers,
                 grpcDispatcher,
                 httpHandler,
                 new DedicatedPorts(config.listenMetrics(), metrics),
@@ -89,6 +91,7 @@ public final class TransportServer implements AutoCloseable {
                 addresses,
                 ClientRules.DEFAULTS,
                 Optional.empty(),
+                BrowserPolicy.OPEN,
                 grpcDispatcher,
                 httpHandler,
                 new DedicatedPorts(List.of(), httpHandler));
@@ -99,6 +102,7 @@ public final class TransportServer implements AutoCloseable {
             List<HostPortUrl> addresses,
             ClientRules rules,
             Optional<ClientTls> tls,
+            BrowserPolicy browsers,
             GrpcDispatcher grpcDispatcher,
             Handler<HttpServerRequest> httpHandler,
             DedicatedPorts metrics,
@@ -110,12 +114,11 @@ public final class TransportServer implements AutoCloseable {
                         vertx, new GrpcServerOptions().setMaxMessageSize(grpcDispatcher.maxMessageBytes()))
                 .callHandler(grpcDispatcher);
         TransportServer server = new TransportServer(vertx, grpcDispatcher);
-        Handler<HttpServerRequest> http =
-                HostHeaderFilter.wrap(rules.allowedHosts(), request -> dispatch(request, grpcWeb, httpHandler));
-        List<DedicatedPorts> dedicatedPorts = new ArrayList<>(List.of(metrics));
+        Handler<HttpServerRequest> http = browsers.protect(request -> dispatch(request, grpcWeb, httpHandler));
+        List<DedicatedPorts> dedicatedPorts = new ArrayList<>();
+        dedicatedPorts.add(new DedicatedPorts(metrics.addresses(), browsers.protectMetrics(metrics.handler())));
         for (DedicatedPorts ports : adapterPorts) {
-            dedicatedPorts.add(new DedicatedPorts(
-                    ports.addresses(), HostHeaderFilter.wrap(rules.allowedHosts(), ports.handler())));
+            dedicatedPorts.add(new DedicatedPorts(ports.addresses(), browsers.protect(ports.handler())));
         }
         Future<String> opened = vertx.deployVerticle(
                 () -> server.add(new PortListener(addresses, rules, tls, grpcDispatcher, http, dedicatedPorts)),

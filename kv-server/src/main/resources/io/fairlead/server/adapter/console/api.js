@@ -39,7 +39,8 @@ export async function request(method, path, { body, headers = {}, signal } = {})
   try {
     response = await fetch(path, {
       method, body, signal, credentials: 'omit',
-      headers: token === null ? headers : { ...headers, authorization: token },
+      // Behind a proxy that rewrites Host, this header shows the member that the page is its own.
+      headers: { ...headers, 'x-fairlead-origin': location.origin, ...(token === null ? {} : { authorization: token }) },
     });
   } catch (failure) {
     if (failure.name === 'AbortError') {

@@ -33,7 +33,7 @@ class JsonGatewayTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        member = new OneMember(directory, "--max-request-bytes=" + MAX_REQUEST_BYTES);
+        member = new OneMember(directory, "--cors=*", "--max-request-bytes=" + MAX_REQUEST_BYTES);
     }
 
     @AfterAll

@@ -1,0 +1,61 @@
+package io.fairlead.server.transport;
+
+import io.fairlead.server.ClientRules;
+import io.fairlead.server.HostPort;
+import io.fairlead.server.ServerConfig;
+import io.vertx.core.Handler;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** Chooses the filters that {@code --cors} and {@code --host-whitelist} put in front of each HTTP port. */
+public final class BrowserPolicy {
+    /** Allows all origins and hosts. */
+    static final BrowserPolicy OPEN = new BrowserPolicy(Set.of(), Set.of(), Set.of(), () -> false);
+
+    private final Set<String> origins;
+    private final Set<String> hosts;
+    private final Set<String> browserHosts;
+    private final BooleanSupplier isAuthEnabled;
+
+    private BrowserPolicy(
+            Set<String> origins, Set<String> hosts, Set<String> browserHosts, BooleanSupplier isAuthEnabled) {
+        this.origins = origins;
+        this.hosts = hosts;
+        this.browserHosts = browserHosts;
+        this.isAuthEnabled = isAuthEnabled;
+    }
+
+    /** Returns a member's policy. {@code isAuthEnabled} is called on event loops. */
+    public static BrowserPolicy of(ServerConfig config, BooleanSupplier isAuthEnabled) {
+        ClientRules rules = config.clients();
+        Set<String> browserHosts = new HashSet<>(rules.allowedHosts());
+        browserHosts.remove(ClientRules.AUTOMATIC_HOSTS);
+        config.listenClients().forEach(address -> browserHosts.add(address.host()));
+        HostPort.parseAll("advertise-client-urls", config.advertiseClientUrls(), new ArrayList<>())
+                .forEach(address -> browserHosts.add(address.host()));
+        return new BrowserPolicy(rules.allowedOrigins(), rules.allowedHosts(), browserHosts, isAuthEnabled);
+    }
+
+    /** Protects a port that serves APIs. */
+    Handler<HttpServerRequest> protect(Handler<HttpServerRequest> handler) {
+        Handler<HttpServerRequest> next = new OriginFilter(origins, handler);
+        return hosts.isEmpty() || hosts.contains(ClientRules.AUTOMATIC_HOSTS)
+                ? checkLocalBrowsers(next)
+                : HostHeaderFilter.forAllClients(hosts, next);
+    }
+
+    /** Protects a metrics port. As in etcd, probes and scrapers may use any host name there. */
+    Handler<HttpServerRequest> protectMetrics(Handler<HttpServerRequest> handler) {
+        return origins.isEmpty() ? handler : checkLocalBrowsers(new OriginFilter(origins, handler));
+    }
+
+    /** If all origins are allowed, a page has no need for DNS rebinding. */
+    private Handler<HttpServerRequest> checkLocalBrowsers(Handler<HttpServerRequest> next) {
+        return hosts.isEmpty() || origins.isEmpty()
+                ? next
+                : HostHeaderFilter.forLocalBrowsers(browserHosts, isAuthEnabled, next);
+    }
+}
