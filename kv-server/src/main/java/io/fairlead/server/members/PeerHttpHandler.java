@@ -6,21 +6,21 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.server.common.Json;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -29,6 +29,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -52,8 +54,8 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
     static final String LEVEL_HEADER = "X-Fairlead-Feature-Level";
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerHttpHandler.class);
-    private static final int MAX_REQUEST_BYTES = 16 << 10;
-    private static final int READ_TIMEOUT_SECONDS = 10;
+    /** For the whole exchange, so that a client cannot keep a connection by sending or reading slowly. */
+    private static final int DEADLINE_SECONDS = 10;
 
     private final long clusterId;
     private final Supplier<List<Member>> members;
@@ -108,11 +110,14 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
 
     @Override
     public void accept(ChannelPipeline pipeline) {
-        pipeline.addLast(
-                new ReadTimeoutHandler(READ_TIMEOUT_SECONDS),
-                new HttpServerCodec(),
-                new HttpObjectAggregator(MAX_REQUEST_BYTES),
-                new RequestHandler());
+        Channel channel = pipeline.channel();
+        Runnable close = () -> {
+            var unused = channel.close();
+        };
+        Future<?> deadline = channel.eventLoop().schedule(close, DEADLINE_SECONDS, TimeUnit.SECONDS);
+        var unused = channel.closeFuture().addListener(closed -> deadline.cancel(false));
+        // The codec limits the request line to 4 KiB and the headers to 8 KiB. No endpoint reads a body.
+        pipeline.addLast(new HttpServerCodec(), new RequestHandler());
     }
 
     private String members() {
@@ -134,7 +139,7 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
     }
 
     /** Releases that send no level are recognized by their HTTP client, so that curl and etcd's tools can still read the list. */
-    private boolean isJoiningWithOlderRelease(FullHttpRequest request) {
+    private boolean isJoiningWithOlderRelease(HttpRequest request) {
         Integer supported = request.headers().getInt(LEVEL_HEADER);
         return supported == null
                 ? featureLevel.getAsInt() > FeatureLevel.INITIAL
@@ -142,9 +147,24 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
                 : featureLevel.getAsInt() > supported;
     }
 
-    private final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private final class RequestHandler extends SimpleChannelInboundHandler<HttpObject> {
+        private boolean hasRequest;
+
         @Override
-        protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
+        protected void channelRead0(ChannelHandlerContext ctx, HttpObject message) {
+            if (hasRequest || !(message instanceof HttpRequest request)) {
+                return;
+            }
+            hasRequest = true;
+            ctx.channel().config().setAutoRead(false);
+            if (request.decoderResult().isFailure()) {
+                write(ctx, HttpResponseStatus.BAD_REQUEST, "the request is malformed, or its headers are too long\n");
+            } else {
+                respond(ctx, request);
+            }
+        }
+
+        private void respond(ChannelHandlerContext ctx, HttpRequest request) {
             String path = new QueryStringDecoder(request.uri()).path();
             switch (path) {
                 case "/members" -> {
