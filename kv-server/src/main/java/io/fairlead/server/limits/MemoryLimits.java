@@ -40,6 +40,9 @@ public final class MemoryLimits {
             GROUP.number("json_tokens", "Number of names, values and brackets in a JSON request", 200_000, "");
     static final Limit JSON_DEPTH = GROUP.number("json_depth", "Nesting in a JSON request", 100, "levels");
 
+    static final Limit PROTOBUF_FIELDS =
+            GROUP.variable("protobuf_fields", "Number of fields in a gRPC request", "1 per 2 KiB of the heap", "");
+
     static final Limit COSTLY_TASKS =
             GROUP.number("queued_costly_tasks", "Number of queued diffs, filters, imports and syntax checks", 256, "");
 

@@ -2,7 +2,8 @@ package io.fairlead.server.rpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.RequestProto;
 import io.fairlead.server.replica.Caller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,9 +50,12 @@ public sealed interface Rpc {
             counts.received(length);
             Q message;
             try {
-                message = parse(request, bytes, offset, length);
+                message = RequestProto.parse(request, bytes, offset, length);
             } catch (InvalidProtocolBufferException e) {
                 reply.fail(malformed(e));
+                return;
+            } catch (LimitExceededException e) {
+                reply.fail(new RpcError(Code.RESOURCE_EXHAUSTED, e.getMessage()));
                 return;
             }
             try {
@@ -92,9 +96,11 @@ public sealed interface Rpc {
                     public void next(byte[] bytes, int offset, int length) {
                         counts.received(length);
                         try {
-                            requests.next(parse(request, bytes, offset, length));
+                            requests.next(RequestProto.parse(request, bytes, offset, length));
                         } catch (InvalidProtocolBufferException e) {
                             responses.fail(malformed(e));
+                        } catch (LimitExceededException e) {
+                            responses.fail(new RpcError(Code.RESOURCE_EXHAUSTED, e.getMessage()));
                         } catch (RuntimeException e) {
                             failed(e, responses);
                         }
@@ -144,13 +150,6 @@ public sealed interface Rpc {
 
         /** The call has ended. */
         default void closed() {}
-    }
-
-    private static <Q extends Message> Q parse(Q request, byte[] bytes, int offset, int length)
-            throws InvalidProtocolBufferException {
-        @SuppressWarnings("unchecked") // A message's parser returns messages of the same type.
-        Parser<Q> parser = (Parser<Q>) request.getParserForType();
-        return parser.parseFrom(bytes, offset, length);
     }
 
     private static RpcError malformed(InvalidProtocolBufferException e) {

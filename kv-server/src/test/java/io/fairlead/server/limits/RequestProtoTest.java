@@ -1,0 +1,52 @@
+package io.fairlead.server.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.TxnRequest;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+
+class RequestProtoTest {
+    private static TxnRequest parse(byte[] bytes) throws InvalidProtocolBufferException {
+        return RequestProto.parse(TxnRequest.getDefaultInstance(), bytes, 0, bytes.length, 100);
+    }
+
+    private static TxnRequest nested(int count, TxnRequest inner) {
+        return TxnRequest.newBuilder()
+                .addAllSuccess(Collections.nCopies(
+                        count, RequestOp.newBuilder().setRequestTxn(inner).build()))
+                .build();
+    }
+
+    @Test
+    void fields_are_counted_at_all_levels() throws Exception {
+        TxnRequest allowed = nested(5, nested(9, TxnRequest.getDefaultInstance()));
+        assertThat(parse(allowed.toByteArray())).isEqualTo(allowed);
+
+        assertThatThrownBy(() -> parse(
+                        nested(5, nested(10, TxnRequest.getDefaultInstance())).toByteArray()))
+                .isInstanceOf(LimitExceededException.class)
+                .hasMessageContaining("protobuf_fields");
+    }
+
+    @Test
+    void a_value_is_one_field_whatever_it_contains() throws Exception {
+        ByteString value = nested(1000, TxnRequest.getDefaultInstance()).toByteString();
+        TxnRequest put = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder().setValue(value)))
+                .build();
+
+        assertThat(parse(put.toByteArray())).isEqualTo(put);
+    }
+
+    @Test
+    void unknown_fields_are_not_kept() throws Exception {
+        assertThat(parse(new byte[] {15 << 3, 1}).getSerializedSize()).isZero();
+    }
+}
