@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
@@ -34,7 +35,6 @@ final class JwtTokens implements Tokens {
     private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
     private static final String USER = "username";
     private static final String REVISION = "revision";
-    private static final int MAX_CACHE_SIZE = 10_000;
 
     /** etcd's tokens have a few hundred characters. */
     private static final int MAX_LENGTH = 16 << 10;
@@ -54,6 +54,9 @@ final class JwtTokens implements Tokens {
 
     /** Caches the claims of verified tokens, because one verification costs as much as many reads. */
     private final Map<String, Claims> verifiedCache = new ConcurrentHashMap<>();
+
+    /** The size of the tokens that were cached since the cache was last emptied. */
+    private final AtomicLong cachedBytes = new AtomicLong();
 
     private JwtTokens(String algorithm, JwtKeys keys, Duration ttl, Clock clock) {
         this.algorithm = algorithm;
@@ -161,7 +164,9 @@ final class JwtTokens implements Tokens {
         } catch (InvalidJwtException | MalformedClaimException e) {
             return null;
         }
-        if (verifiedCache.size() >= MAX_CACHE_SIZE) {
+        if (cachedBytes.addAndGet(AuthLimits.cachedBytes(token)) > AuthLimits.MAX_TOKEN_CACHE_BYTES) {
+            AuthLimits.TOKEN_CACHE.count();
+            cachedBytes.set(0);
             verifiedCache.clear();
         }
         verifiedCache.put(token, found);

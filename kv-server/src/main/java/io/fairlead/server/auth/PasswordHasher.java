@@ -1,6 +1,7 @@
 package io.fairlead.server.auth;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.server.limits.Limit;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes and verifies passwords with bcrypt. Each operation takes tens of milliseconds of CPU by design, so it runs on
@@ -37,7 +39,6 @@ public final class PasswordHasher {
     /** bcrypt ignores all bytes after this length. */
     public static final int MAX_BYTES = 72;
 
-    private static final int MAX_WAITING = 1000;
     private static final int MAX_CACHE_SIZE = 10_000;
     private static final long IDLE_SECONDS = 30;
     private static final int SALT_BYTES = 16;
@@ -51,6 +52,8 @@ public final class PasswordHasher {
 
     /** The pending tasks by source; the first source is served next. Guarded by itself. */
     private final Map<String, Queue<Runnable>> queuesBySource = new LinkedHashMap<>();
+
+    private int queuedTasks; // guarded by queuesBySource
 
     /** Creates a hasher that uses 2 to the power of {@code cost} bcrypt rounds. */
     public PasswordHasher(int cost) {
@@ -156,15 +159,26 @@ public final class PasswordHasher {
             }
         };
         synchronized (queuesBySource) {
-            Queue<Runnable> queue = queuesBySource.computeIfAbsent(source, first -> new ArrayDeque<>());
-            if (queue.size() >= MAX_WAITING) {
+            Limit reached = reachedLimit(queuesBySource.get(source));
+            if (reached != null) {
                 return CompletableFuture.failedFuture(new RejectedExecutionException(
-                        "too many pending password checks (limit " + MAX_WAITING + "); retry later"));
+                        reached.busy(reached.maxText()).getMessage()));
             }
-            queue.add(task);
+            queuesBySource.computeIfAbsent(source, first -> new ArrayDeque<>()).add(task);
+            queuedTasks++;
         }
         executor.execute(this::runNext);
         return done;
+    }
+
+    /** Half of the places are reserved for sources without a queue, so that a few sources cannot take all. */
+    private @Nullable Limit reachedLimit(@Nullable Queue<Runnable> queue) {
+        if (queuedTasks >= AuthLimits.PASSWORD_CHECKS.max() / (queue == null ? 1 : 2)) {
+            return AuthLimits.PASSWORD_CHECKS;
+        }
+        return queue != null && queue.size() >= AuthLimits.HOST_PASSWORD_CHECKS.max()
+                ? AuthLimits.HOST_PASSWORD_CHECKS
+                : null;
     }
 
     private void runNext() {
@@ -177,6 +191,7 @@ public final class PasswordHasher {
             Queue<Runnable> waiting = queue.getValue();
             first.remove();
             next = waiting.remove();
+            queuedTasks--;
             if (!waiting.isEmpty()) {
                 queuesBySource.put(source, waiting);
             }

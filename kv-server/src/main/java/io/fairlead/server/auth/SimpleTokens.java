@@ -13,8 +13,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -35,10 +40,7 @@ final class SimpleTokens implements Tokens {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int SIGNATURE_BYTES = 16;
     private static final int TIMES_BYTES = 16;
-    private static final int MIN_SWEEP_SIZE = 1000;
-
-    /** About 30 MB. A client whose token is evicted must authenticate again if the token is older than the TTL. */
-    private static final int MAX_CACHE_SIZE = 100_000;
+    private static final int MIN_SWEEP_BYTES = 256 << 10;
 
     /** No user name produces a longer token. */
     private static final int MAX_LENGTH = 2048;
@@ -47,13 +49,16 @@ final class SimpleTokens implements Tokens {
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final Map<String, CachedToken> cache = new ConcurrentHashMap<>();
-    private volatile int sweepAt = MIN_SWEEP_SIZE;
+    private final long maxCacheBytes;
+    private long cachedBytes; // guarded by this; includes tokens that were removed since the last sweep
+    private long sweepAtBytes; // guarded by this
 
     SimpleTokens(Duration ttl, Clock clock) {
-        this(ttl, clock, System::nanoTime);
+        this(ttl, clock, System::nanoTime, AuthLimits.MAX_TOKEN_CACHE_BYTES);
     }
 
-    SimpleTokens(Duration ttl, Clock clock, LongSupplier nanoTime) {
+    SimpleTokens(Duration ttl, Clock clock, LongSupplier nanoTime, long maxCacheBytes) {
+        this.maxCacheBytes = maxCacheBytes;
         this.nanoTime = nanoTime;
         this.ttlMillis = ttl.toMillis();
         this.clock = clock;
@@ -160,14 +165,31 @@ final class SimpleTokens implements Tokens {
     }
 
     /** Caches a token. Expired tokens are evicted when the cache has doubled since the last sweep. */
-    private void addToCache(String token, CachedToken cached, long now) {
+    private synchronized void addToCache(String token, CachedToken cached, long now) {
         cache.put(token, cached);
-        if (cache.size() > sweepAt) {
-            cache.values().removeIf(one -> now - one.lastUsedMillis >= ttlMillis);
-            if (cache.size() > MAX_CACHE_SIZE) {
-                cache.clear();
-            }
-            sweepAt = Math.max(MIN_SWEEP_SIZE, Math.min(MAX_CACHE_SIZE, 2 * cache.size()));
+        cachedBytes += AuthLimits.cachedBytes(token);
+        if (cachedBytes > sweepAtBytes) {
+            sweep(now);
+            sweepAtBytes = Math.min(maxCacheBytes, Math.max(MIN_SWEEP_BYTES, 2 * cachedBytes));
         }
+    }
+
+    /** Evicts the users with the most tokens first, so that one user's logins do not end the sessions of others. */
+    private void sweep(long now) {
+        cache.values().removeIf(one -> now - one.lastUsedMillis >= ttlMillis);
+        Map<String, Long> bytesByUser = new HashMap<>();
+        cache.forEach((token, one) -> bytesByUser.merge(one.user, AuthLimits.cachedBytes(token), Long::sum));
+        cachedBytes = bytesByUser.values().stream().mapToLong(Long::longValue).sum();
+        Queue<Map.Entry<String, Long>> largestFirst =
+                new PriorityQueue<>(Map.Entry.<String, Long>comparingByValue().reversed());
+        largestFirst.addAll(bytesByUser.entrySet());
+        Set<String> evicted = new HashSet<>();
+        while (cachedBytes > maxCacheBytes / 4 * 3) {
+            Map.Entry<String, Long> user = largestFirst.remove();
+            evicted.add(user.getKey());
+            cachedBytes -= user.getValue();
+            AuthLimits.TOKEN_CACHE.count();
+        }
+        cache.values().removeIf(one -> evicted.contains(one.user));
     }
 }

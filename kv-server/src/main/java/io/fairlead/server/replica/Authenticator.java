@@ -8,6 +8,7 @@ import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.AuthenticateRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.auth.AuthException;
+import io.fairlead.server.auth.AuthLimits;
 import io.fairlead.server.auth.NoTokenException;
 import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.auth.Tokens;
@@ -44,6 +45,16 @@ public final class Authenticator {
      *     {@link RejectedExecutionException} if the host's queue is full, or with a {@link ReplicaException}
      */
     public CompletionStage<String> authenticate(Caller caller, String name, String password) {
+        if (AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())) {
+            // Fails at once, because the memory of a waiting request is not available to other clients.
+            return replica.written(
+                    caller,
+                    AuthenticateRequest.getDefaultInstance(),
+                    replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> {
+                        throw new AuthException(
+                                store.accounts().isEnabled() ? KvError.AUTH_FAILED : KvError.AUTH_NOT_ENABLED);
+                    }));
+        }
         CompletionStage<String> token = replica.read(
                         caller,
                         Need.NOTHING,

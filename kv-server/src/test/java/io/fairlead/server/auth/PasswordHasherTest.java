@@ -57,6 +57,25 @@ class PasswordHasherTest {
     }
 
     @Test
+    void floods_from_many_hosts_share_one_bounded_queue_that_still_admits_a_new_host() throws Exception {
+        CompletableFuture<Boolean> isCancelled = new CompletableFuture<>();
+        int queued = 0;
+        for (int i = 0; i < 5000; i++) {
+            queued += passwords
+                            .hashPassword("host " + i % 10, isCancelled::join, "x")
+                            .toCompletableFuture()
+                            .isDone()
+                    ? 0
+                    : 1;
+        }
+        var lone = passwords.hashPassword("lone client", () -> false, "x");
+        isCancelled.complete(true);
+
+        assertThat(queued).isBetween(2000, 2500);
+        assertThat(get(lone).isEmpty()).isFalse();
+    }
+
+    @Test
     void a_flood_from_one_place_leaves_the_next_turn_to_others() throws Exception {
         AtomicInteger done = new AtomicInteger();
         List<CompletableFuture<?>> flood = new ArrayList<>();

@@ -22,7 +22,7 @@ class SimpleTokensTest {
 
     private final MovedClock clock = new MovedClock();
     private final Accounts accounts = new Accounts();
-    private final Tokens tokens = new SimpleTokens(TTL, clock, () -> clock.nanos);
+    private final Tokens tokens = new SimpleTokens(TTL, clock, () -> clock.nanos, 10_000);
 
     /** Shows the time that the test says it is. */
     private static final class MovedClock extends Clock {
@@ -136,6 +136,24 @@ class SimpleTokensTest {
         }
         assertInvalid(tokens, "byJWtJwZRrDYJkKH.42");
         assertInvalid(tokens, "ä\u0000 ".repeat(1 << 18));
+    }
+
+    @Test
+    void a_full_cache_evicts_the_user_with_the_most_tokens() {
+        accounts.put(user("bob", "hidden"));
+        String bobs = tokens.issue(user("bob", "hidden"), accounts.state()).orElseThrow();
+        String anns = signIn();
+        clock.advance(TTL.minusSeconds(1));
+        tokens.holder(bobs, accounts);
+        tokens.holder(anns, accounts);
+
+        for (int i = 0; i < 100; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            tokens.holder(signIn(), accounts);
+        }
+
+        assertThat(tokens.holder(bobs, accounts)).isEqualTo("bob");
+        assertInvalid(tokens, anns);
     }
 
     @Test

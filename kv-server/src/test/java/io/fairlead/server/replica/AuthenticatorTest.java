@@ -63,6 +63,7 @@ class AuthenticatorTest {
             assertThat(nacos(http, "root", "root")).isEqualTo(200);
 
             assertThat(etcd(http, "root", "mistyped")).contains("invalid user ID or password");
+            assertThat(etcd(http, "r".repeat(1 << 20), "mistyped")).contains("invalid user ID or password");
             assertThat(etcd(http, "unknown", "mistyped")).contains("invalid user ID or password");
             assertThat(etcd(http, "cert", "mistyped")).contains("password was given for no password user");
             for (String name : new String[] {"root", "unknown", "cert"}) {
@@ -74,6 +75,6 @@ class AuthenticatorTest {
         assertThat(Files.readAllLines(audit))
                 .noneMatch(line -> line.contains("mistyped"))
                 .filteredOn(line -> line.contains("authentication failed"))
-                .hasSize(9);
+                .hasSize(10);
     }
 }

@@ -1,0 +1,42 @@
+package io.fairlead.server.auth;
+
+import io.fairlead.server.limits.Limit;
+import io.fairlead.server.limits.LimitGroup;
+
+/** The limits of logins and tokens. */
+public final class AuthLimits {
+    /** The limits of this class. */
+    public static final LimitGroup GROUP = new LimitGroup("Logins and tokens");
+
+    /** Checked before a login waits for anything. */
+    public static final Limit LOGIN = GROUP.number(
+            "login_characters",
+            "Length of the user name and the password of a login together",
+            2048,
+            "characters",
+            "The login fails like one with a wrong password.");
+
+    static final Limit HOST_PASSWORD_CHECKS =
+            GROUP.number("queued_password_checks_per_host", "Number of queued password checks from one host", 1000, "");
+    static final Limit PASSWORD_CHECKS = GROUP.number(
+            "queued_password_checks",
+            "Number of queued password checks from all hosts",
+            4000,
+            "",
+            "Logins are rejected. Above half of this number, each host may queue only one.");
+    static final Limit TOKEN_CACHE = GROUP.variable(
+            "token_cache_bytes",
+            "Memory for verified tokens",
+            "1/32 of the heap",
+            "Tokens are dropped and verified again at their next use. A simple token that is older than its TTL then"
+                    + " expires. The users with the most tokens are affected first.");
+
+    static final long MAX_TOKEN_CACHE_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
+    private AuthLimits() {}
+
+    /** Estimates the heap of a cached token, including the user name that it contains. */
+    static long cachedBytes(String token) {
+        return 200 + 2L * token.length();
+    }
+}
