@@ -11,6 +11,7 @@ import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.replica.Replica;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -79,6 +80,11 @@ public final class TestMember implements AutoCloseable {
     /** What it serves over HTTP beside etcd's API. */
     public WebRoutes routes() {
         return server.routes();
+    }
+
+    /** Its replica. */
+    public Replica replica() {
+        return server.replica();
     }
 
     /** The HTTP routes of any member, for tests that add their own. */

@@ -1,6 +1,9 @@
 package io.fairlead.server.bootstrap;
 
 import io.fairlead.server.adapter.AdapterModules;
+import io.fairlead.server.adapter.etcd.EtcdLimits;
+import io.fairlead.server.adapter.grpc.GrpcLimits;
+import io.fairlead.server.auth.AuthLimits;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.limits.MemoryLimits;
 import io.fairlead.server.logging.LogLimits;
@@ -14,7 +17,13 @@ import java.util.stream.Stream;
 /** All limits of the server, in the order of the manual. */
 final class AllLimits {
     static final List<LimitGroup> GROUPS = Stream.of(
-                    Stream.of(StoreLimits.GROUP, RegistryLimits.GROUP, ConfigLimits.GROUP),
+                    Stream.of(
+                            StoreLimits.GROUP,
+                            AuthLimits.GROUP,
+                            EtcdLimits.GROUP,
+                            GrpcLimits.GROUP,
+                            RegistryLimits.GROUP,
+                            ConfigLimits.GROUP),
                     AdapterModules.ALL.stream().flatMap(module -> module.limits().stream()),
                     Stream.of(TransportLimits.GROUP, MemoryLimits.GROUP, LogLimits.GROUP))
             .flatMap(groups -> groups)

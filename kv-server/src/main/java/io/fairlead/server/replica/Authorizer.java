@@ -12,6 +12,7 @@ import io.fairlead.kv.proto.User;
 import io.fairlead.kv.watch.WatchRights;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
+import io.fairlead.server.limits.MemoryBudget;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +26,17 @@ final class Authorizer {
     /** The maximum length of a user name; see {@link KvError#NAME_TOO_LONG}. */
     private static final int MAX_NAME_LENGTH = 1024;
 
+    /** The heap of a watcher with a range of its own, apart from the keys. */
+    private static final int WATCHER_BYTES = 320;
+
     private final KvStore store;
     private final Tokens tokens;
     private final RequestLimiter limiter;
+    private final MemoryBudget memory;
 
     /** Uses the users and roles in {@code store}. */
-    Authorizer(KvStore store, Tokens tokens, RequestLimiter limiter) {
+    Authorizer(KvStore store, Tokens tokens, RequestLimiter limiter, MemoryBudget memory) {
+        this.memory = memory;
         this.store = store;
         this.limiter = limiter;
         this.tokens = tokens;
@@ -142,6 +148,7 @@ final class Authorizer {
 
     private final class CallerWatchRights implements WatchRights {
         private final Caller caller;
+        private final MemoryBudget.Account account = memory.open(MemoryBudget.Use.SUBSCRIPTIONS);
         private @Nullable String user;
         private ByteString password = ByteString.EMPTY;
 
@@ -168,11 +175,21 @@ final class Authorizer {
 
         @Override
         public Place place(KeyRange range) {
-            if (limiter.hasNoLimits()) {
-                return WatchRights.super.place(range);
+            byte[] to = range.to();
+            long bytes = (long) WATCHER_BYTES + range.from().length + (to == null || range.isSingle() ? 0 : to.length);
+            Place counted =
+                    limiter.hasNoLimits() ? WatchRights.super.place(range) : limiter.reserveWatcher(user(), range);
+            if (!counted.refusal().isEmpty()) {
+                return counted;
             }
-            String known = user; // Its token may have expired since.
-            return limiter.reserveWatcher(known == null ? userName(caller) : known, range);
+            if (!account.tryReserve(bytes)) {
+                counted.leave().run();
+                return Place.none(account.exceeded().getMessage());
+            }
+            return new Place("", () -> {
+                counted.leave().run();
+                account.release(bytes);
+            });
         }
 
         @Override

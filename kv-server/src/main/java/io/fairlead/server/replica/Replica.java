@@ -156,7 +156,7 @@ public final class Replica implements AutoCloseable {
         this.members = members;
         this.quota = quota;
         this.limiter = new RequestLimiter(store::limits, environment.nanoTime());
-        this.authorizer = new Authorizer(store, tokens, limiter);
+        this.authorizer = new Authorizer(store, tokens, limiter, memory);
         this.auditRecorder = new AuditRecorder(audit, authorizer);
         this.clock = clock;
         this.maxRequestBytes = maxRequestBytes;

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> {@link #call} and {@link #close}, any; the rest the keeper's worker.
  */
 final class LeaderCalls {
-    /** How many calls may wait; more are refused. */
-    static final int MAX_CALLS = 200_000;
+    /** How many calls may wait; more are refused. With its client's request, each takes up to 1 KiB of the heap. */
+    static final int MAX_CALLS = (int) Math.min(200_000, Runtime.getRuntime().maxMemory() / 4096);
 
     /**
      * The shortest time from one question that takes other members to the next. Each costs members some wake-ups,

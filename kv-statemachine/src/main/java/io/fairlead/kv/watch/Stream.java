@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,6 @@ import org.slf4j.LoggerFactory;
 final class Stream implements WatchStream {
     private static final Logger LOG = LoggerFactory.getLogger(Stream.class);
     private static final int REMOVED_AT_ONCE = 1000;
-    private static final int MAX_REQUESTS = 10_000;
 
     private final WatchLoop loop;
     private final WatchListener listener;
@@ -37,6 +38,9 @@ final class Stream implements WatchStream {
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Deque<Runnable> requests = new ArrayDeque<>();
     private final List<Watcher> stalled = new ArrayList<>();
+    /** The watchers that may not be in sync, so that a progress request need not visit all. */
+    private final Set<Watcher> lagging = new LinkedHashSet<>();
+
     private final PendingProgress pendingProgress = new PendingProgress();
     /** The newest revision that the listener has received in any message. No progress report may be older. */
     private long newestSent;
@@ -60,17 +64,17 @@ final class Stream implements WatchStream {
 
     @Override
     public void create(long watchId, WatchSpec spec) {
-        request(() -> createNow(watchId, spec));
+        request(spec.keyBytes(), () -> createNow(watchId, spec));
     }
 
     @Override
     public void cancel(long watchId) {
-        request(() -> cancelNow(watchId));
+        request(0, () -> cancelNow(watchId));
     }
 
     @Override
     public void requestProgress() {
-        request(this::tellProgress);
+        request(0, this::tellProgress);
     }
 
     @Override
@@ -93,15 +97,18 @@ final class Stream implements WatchStream {
         }
     }
 
-    private void request(Runnable request) {
+    private void request(int keyBytes, Runnable request) {
         loop.worker().execute(() -> {
-            if (requests.size() == MAX_REQUESTS) {
+            if (requests.size() == MAX_QUEUED_REQUESTS) {
                 LOG.warn(
                         "closing a watch stream because its client does not read responses: watchers={}",
                         watchers.size());
                 abandon();
             } else if (!closed.get()) {
-                requests.add(request);
+                requests.add(() -> {
+                    request.run();
+                    tell(hearer -> hearer.dequeued(keyBytes));
+                });
                 answerRequests();
             }
         });
@@ -117,6 +124,8 @@ final class Stream implements WatchStream {
     private void goOn() {
         waits = false;
         answerRequests();
+        stalled.removeIf(watcher -> watcher.state() == Watcher.State.ENDED); // Their keys are no longer accounted for.
+
         if (!stalled.isEmpty() && isReady()) {
             List<Watcher> resumed = new ArrayList<>(stalled);
             stalled.clear();
@@ -202,7 +211,21 @@ final class Stream implements WatchStream {
     }
 
     private boolean isInSync(long revision) {
-        return !watchers.isEmpty() && watchers.values().stream().allMatch(watcher -> watcher.isInSync(revision));
+        for (Iterator<Watcher> each = lagging.iterator(); each.hasNext(); each.remove()) {
+            if (!each.next().isInSync(revision)) {
+                return false;
+            }
+        }
+        return !watchers.isEmpty();
+    }
+
+    /** Records whether a watcher may be out of sync. */
+    void setLagging(Watcher watcher, boolean mayLag) {
+        if (mayLag) {
+            lagging.add(watcher);
+        } else {
+            lagging.remove(watcher);
+        }
     }
 
     private void checkPendingProgress() {

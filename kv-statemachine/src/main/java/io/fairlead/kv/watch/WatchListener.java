@@ -29,7 +29,7 @@ public interface WatchListener {
     /** Called when a watcher was not created because the client has no permission to watch the range. */
     default void denied(KvError why, long revision) {}
 
-    /** Called when a watcher was not created because a limit on the number of watchers has been reached. */
+    /** Called when a watcher was not created because a limit on the number or memory of watchers has been reached. */
     default void tooMany(String limit, long revision) {}
 
     /** Called when a watcher has ended because the client no longer has permission to watch the range. */
@@ -55,6 +55,13 @@ public interface WatchListener {
      * is not ready, or because the listener threw an exception. No further calls follow.
      */
     default void abandoned() {}
+
+    /**
+     * Called after each request to create or cancel a watcher or to report progress has left the stream's queue.
+     *
+     * @param keyBytes the {@link WatchSpec#keyBytes} of a request to create a watcher, otherwise 0
+     */
+    default void dequeued(int keyBytes) {}
 
     /** The reason why a request to create a watcher is invalid. */
     enum Refusal {

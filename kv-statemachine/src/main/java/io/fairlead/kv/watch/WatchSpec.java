@@ -26,4 +26,10 @@ public record WatchSpec(
     public static WatchSpec of(KeyRange range, long from) {
         return new WatchSpec(range, from, false, true, true, 0, false);
     }
+
+    /** Returns the size of both bounds of the range. */
+    public int keyBytes() {
+        byte[] to = range.to();
+        return range.from().length + (to == null ? 0 : to.length);
+    }
 }

@@ -26,9 +26,11 @@ final class Watcher {
     final WatchRights.Place place;
     final boolean reportsProgress;
 
-    @Nullable Watcher previous;
+    @Nullable
+    Watcher previous;
 
-    @Nullable Watcher next;
+    @Nullable
+    Watcher next;
 
     private State state = State.LIVE;
     private long main;
@@ -52,6 +54,7 @@ final class Watcher {
         if (state != State.ENDED) {
             stream.counters().addSlow((isSlow(next) ? 1 : 0) - (isSlow(state) ? 1 : 0));
             state = next;
+            stream.setLagging(this, isSlow(next) || (future && next == State.LIVE));
         }
     }
 
@@ -84,6 +87,7 @@ final class Watcher {
     /** It was made for a revision that the store had not reached. */
     void awaitFuture() {
         future = true;
+        stream.setLagging(this, true);
     }
 
     /** Tells if it has been told of everything up to a revision, and is told of what comes next. */

@@ -7,6 +7,7 @@ import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.LeaderRequest;
 import io.fairlead.kv.proto.LeaderResponse;
 import io.fairlead.kv.proto.RangeResponse;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Code;
@@ -39,6 +40,8 @@ final class ElectionObservers {
     private final class Observer implements Requests<LeaderRequest> {
         private final Caller caller;
         private final Responses responses;
+        private final MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.SUBSCRIPTIONS);
+        private boolean hasStarted;
         private @Nullable KeyWatch keyWatch;
         private boolean closed;
 
@@ -49,7 +52,15 @@ final class ElectionObservers {
 
         @Override
         public void next(LeaderRequest request) {
-            readLeader(request.getName());
+            if (hasStarted) {
+                return;
+            }
+            hasStarted = true;
+            if (account.tryReserve(LockQueue.waiterBytes(request.getName(), ByteString.EMPTY))) {
+                readLeader(request.getName());
+            } else {
+                responses.fail(EtcdErrors.of(account.exceeded()));
+            }
         }
 
         private void readLeader(ByteString name) {
@@ -94,7 +105,17 @@ final class ElectionObservers {
                             sendLeader(event.getKv().getModRevision(), event.getKv());
                         }
                     },
-                    restart);
+                    restart,
+                    responses::fail,
+                    this::isReady);
+        }
+
+        private boolean isReady(Runnable resume) {
+            if (!EtcdLimits.UNREAD_EVENTS.isExceededBy(responses.waitingBytes())) {
+                return true;
+            }
+            responses.whenDrained(resume);
+            return false;
         }
 
         private synchronized void stopWatching() {
@@ -115,6 +136,7 @@ final class ElectionObservers {
         @Override
         public synchronized void closed() {
             closed = true;
+            account.close();
             stopWatching();
         }
     }

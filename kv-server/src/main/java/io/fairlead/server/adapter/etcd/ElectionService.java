@@ -73,7 +73,12 @@ final class ElectionService {
     }
 
     private void campaign(Caller caller, CampaignRequest request, Reply reply) {
-        CompletionStage<CampaignResponse> won = sessions.withLease(
+        SessionLeases.respond(
+                queue.withMemory(request.getName(), request.getValue(), () -> win(caller, request)), reply);
+    }
+
+    private CompletionStage<CampaignResponse> win(Caller caller, CampaignRequest request) {
+        return sessions.withLease(
                 caller,
                 request.getLease(),
                 lease -> queue.enqueue(caller, request.getName(), lease, request.getValue())
@@ -96,7 +101,6 @@ final class ElectionService {
                                         }
                                     });
                         }));
-        SessionLeases.respond(won, reply);
     }
 
     /** Updates the candidate's value if its lease campaigns again with a different one. */

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.etcd;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchListener;
@@ -8,7 +9,10 @@ import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.rpc.Code;
+import io.fairlead.server.rpc.RpcError;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * An internal watch on a key or range, from a start revision until it is closed.
@@ -18,6 +22,8 @@ import java.util.function.Consumer;
 final class KeyWatch implements WatchListener, AutoCloseable {
     private final Consumer<Event> onEvent;
     private final Runnable onLost;
+    private final Consumer<RpcError> onRejected;
+    private final Predicate<Runnable> isReady;
     private final WatchStream stream;
 
     /**
@@ -25,6 +31,8 @@ final class KeyWatch implements WatchListener, AutoCloseable {
      *
      * @param onEvent called for each change
      * @param onLost called if events cannot be delivered, for example after a compaction; read the store again
+     * @param onRejected called if the watch exceeds a limit
+     * @param isReady returns whether more events can be accepted; if not, it must run its argument when they can
      */
     KeyWatch(
             Replica replica,
@@ -32,7 +40,11 @@ final class KeyWatch implements WatchListener, AutoCloseable {
             KeyRange range,
             long startRevision,
             Consumer<Event> onEvent,
-            Runnable onLost) {
+            Runnable onLost,
+            Consumer<RpcError> onRejected,
+            Predicate<Runnable> isReady) {
+        this.onRejected = onRejected;
+        this.isReady = isReady;
         this.onEvent = onEvent;
         this.onLost = onLost;
         this.stream = replica.watch(caller, this);
@@ -41,7 +53,7 @@ final class KeyWatch implements WatchListener, AutoCloseable {
 
     @Override
     public boolean isReady() {
-        return true;
+        return isReady.test(stream::resume);
     }
 
     @Override
@@ -52,6 +64,21 @@ final class KeyWatch implements WatchListener, AutoCloseable {
     @Override
     public void refused(Refusal refusal, long revision) {
         onLost.run();
+    }
+
+    @Override
+    public void denied(KvError why, long revision) {
+        onLost.run(); // The next read reports the error.
+    }
+
+    @Override
+    public void endedByRights(long watchId, KvError why, long revision) {
+        onLost.run();
+    }
+
+    @Override
+    public void tooMany(String limit, long revision) {
+        onRejected.accept(new RpcError(Code.RESOURCE_EXHAUSTED, limit));
     }
 
     @Override

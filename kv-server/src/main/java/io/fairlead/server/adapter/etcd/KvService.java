@@ -17,6 +17,7 @@ import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -38,6 +39,9 @@ final class KvService {
 
     /** A read-only transaction with at most this many short reads per branch runs inline. */
     private static final int MAX_SHORT_TXN_OPS = 4;
+
+    /** The heap of a parsed comparison or operation, apart from its keys and values. */
+    private static final int PARSED_ENTRY_BYTES = 128;
 
     private final Replica replica;
     private final EtcdResponder responder;
@@ -155,20 +159,48 @@ final class KvService {
 
     private void txn(Caller caller, TxnRequest request, Reply reply) {
         Optional<KvError> validationError = KvRequests.validate(request, maxTxnOps);
-        if (validationError.isPresent() || !KvRequests.isReadOnly(request)) {
-            write(caller, KvCommand.Kind.TXN, request, validationError, reply);
+        if (validationError.isPresent()) {
+            reply.fail(EtcdErrors.of(validationError.get()));
             return;
         }
+        // The transport accounts for the serialized size, which is close enough unless most entries are nearly empty.
+        long excessBytes = PARSED_ENTRY_BYTES * countEntries(request) - 4L * request.getSerializedSize();
         responder.sendResult(
-                replica.read(
-                        caller,
-                        Need.of(request),
-                        freshnessOf(KvRequests.isSerializable(request), newestRevision(request)),
-                        hasLongRange(request.getSuccessList()) || hasLongRange(request.getFailureList())
-                                ? Length.LONG
-                                : Length.SHORT,
-                        store -> store.txn(request)),
+                excessBytes <= 16 * PARSED_ENTRY_BYTES
+                        ? execute(caller, request)
+                        : MemoryCharge.during(
+                                replica.memory().open(MemoryBudget.Use.REQUESTS),
+                                excessBytes,
+                                () -> execute(caller, request)),
                 reply);
+    }
+
+    private static long countEntries(TxnRequest request) {
+        return request.getCompareCount()
+                + countEntries(request.getSuccessList())
+                + countEntries(request.getFailureList());
+    }
+
+    private static long countEntries(List<RequestOp> branch) {
+        long entries = branch.size();
+        for (RequestOp op : branch) {
+            entries += op.hasRequestTxn() ? countEntries(op.getRequestTxn()) : 0;
+        }
+        return entries;
+    }
+
+    private CompletionStage<KvResult> execute(Caller caller, TxnRequest request) {
+        if (!KvRequests.isReadOnly(request)) {
+            return replica.write(caller, KvCommand.Kind.TXN, request);
+        }
+        return replica.read(
+                caller,
+                Need.of(request),
+                freshnessOf(KvRequests.isSerializable(request), newestRevision(request)),
+                hasLongRange(request.getSuccessList()) || hasLongRange(request.getFailureList())
+                        ? Length.LONG
+                        : Length.SHORT,
+                store -> store.txn(request));
     }
 
     /**

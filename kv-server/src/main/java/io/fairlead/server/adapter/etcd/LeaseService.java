@@ -23,6 +23,7 @@ import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** etcd's Lease service. */
 final class LeaseService {
@@ -31,6 +32,7 @@ final class LeaseService {
     private final Replica replica;
     private final EtcdResponder responder;
     private final LeaseOperations leases;
+    private final AtomicLong freeRenewalPlaces = new AtomicLong(KeepAliveStream.MAX_PENDING);
 
     /** Creates the service for {@code replica}. */
     LeaseService(Replica replica, EtcdResponder responder, LeaseOperations leases) {
@@ -66,8 +68,8 @@ final class LeaseService {
                 SERVICE + "LeaseKeepAlive",
                 LeaseKeepAliveRequest.getDefaultInstance(),
                 LeaseKeepAliveResponse.getDefaultInstance(),
-                (caller, responses) ->
-                        new KeepAliveStream(lease -> leases.renew(caller, lease), responder::header, responses));
+                (caller, responses) -> new KeepAliveStream(
+                        lease -> leases.renew(caller, lease), responder::header, responses, freeRenewalPlaces));
     }
 
     /** Gets the remaining TTL from the leader and the attached keys from the local store. */

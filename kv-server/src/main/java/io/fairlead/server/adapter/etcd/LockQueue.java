@@ -12,12 +12,14 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LongPoll;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.RpcError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The wait queues of etcd's locks and elections. Each waiter has a key {@code name/lease} attached to its lease, and
@@ -26,6 +28,9 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Threads:</b> any; never blocks.
  */
 final class LockQueue {
+    /** The heap of a waiter or observer, apart from its name and value. */
+    private static final int WAITER_BYTES = 2 << 10;
+
     private final Replica replica;
     private final KvOperations kv;
 
@@ -46,6 +51,17 @@ final class LockQueue {
      */
     record QueueEntry(
             ByteString name, ByteString key, long lease, long revision, ResponseHeader header, KeyValue keyValue) {}
+
+    /** The heap of a waiter or observer, which has several copies of its name and value. */
+    static long waiterBytes(ByteString name, ByteString value) {
+        return WAITER_BYTES + 3L * name.size() + 2L * value.size();
+    }
+
+    /** Runs a call that may wait in a queue. It is rejected before it has any effect if there is no memory for it. */
+    <T> CompletionStage<T> withMemory(ByteString name, ByteString value, Supplier<CompletionStage<T>> call) {
+        return MemoryCharge.during(
+                replica.memory().open(MemoryBudget.Use.SUBSCRIPTIONS), waiterBytes(name, value), call);
+    }
 
     /** Appends an entry to a queue, or returns the lease's existing entry. */
     CompletionStage<QueueEntry> enqueue(Caller caller, ByteString name, long lease, ByteString value) {
@@ -79,6 +95,7 @@ final class LockQueue {
     private CompletionStage<Void> awaitPredecessors(Caller caller, QueueEntry entry) {
         RangeRequest before = KvOperations.firstByCreateRevision(prefixOf(entry.name), RangeRequest.SortOrder.DESCEND)
                 .setMaxCreateRevision(entry.revision - 1)
+                .setKeysOnly(true)
                 .build();
         return kv.range(caller, before).thenCompose(found -> {
             if (entry.revision <= 1 || found.getKvsCount() == 0) {
@@ -93,7 +110,8 @@ final class LockQueue {
      * because its lease expired.
      */
     CompletionStage<ResponseHeader> awaitTurn(Caller caller, QueueEntry entry, RpcError lostError) {
-        RangeRequest request = RangeRequest.newBuilder().setKey(entry.key).build();
+        RangeRequest request =
+                RangeRequest.newBuilder().setKey(entry.key).setKeysOnly(true).build();
         return awaitPredecessors(caller, entry)
                 .thenCompose(first -> kv.range(caller, request))
                 .thenApply(own -> {
@@ -129,7 +147,9 @@ final class LockQueue {
                                     waiter.wake(true);
                                 }
                             },
-                            () -> waiter.wake(true));
+                            () -> waiter.wake(true),
+                            error -> waiter.fail(new RequestException(error)),
+                            resume -> true);
                     return predecessor::close;
                 })
                 .thenApply(change -> change.orElseThrow(() -> new RequestException(EtcdErrors.GIVEN_UP)));

@@ -39,7 +39,12 @@ final class LockService {
     }
 
     private void lock(Caller caller, LockRequest request, Reply reply) {
-        CompletionStage<LockResponse> locked = sessions.withLease(
+        SessionLeases.respond(
+                queue.withMemory(request.getName(), ByteString.EMPTY, () -> acquire(caller, request)), reply);
+    }
+
+    private CompletionStage<LockResponse> acquire(Caller caller, LockRequest request) {
+        return sessions.withLease(
                 caller,
                 request.getLease(),
                 lease -> queue.enqueue(caller, request.getName(), lease, ByteString.EMPTY)
@@ -53,7 +58,6 @@ final class LockService {
                                         queue.remove(entry);
                                     }
                                 })));
-        SessionLeases.respond(locked, reply);
     }
 
     private void unlock(Caller caller, UnlockRequest request, Reply reply) {

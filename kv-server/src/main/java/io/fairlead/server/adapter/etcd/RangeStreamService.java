@@ -76,6 +76,7 @@ final class RangeStreamService {
     private final class RangeCall implements Requests<RangeRequest> {
         private final Caller caller;
         private final Responses responses;
+        private final RetainedRequests retained;
         private @Nullable RangeRequest remaining;
         private long headerRevision;
         private long sentKeys;
@@ -84,11 +85,12 @@ final class RangeStreamService {
         RangeCall(Caller caller, Responses responses) {
             this.caller = caller;
             this.responses = responses;
+            this.retained = new RetainedRequests(replica.memory(), responses);
         }
 
         @Override
         public void next(RangeRequest request) {
-            if (remaining != null) {
+            if (remaining != null || !retained.tryAdd(request.getSerializedSize())) {
                 return;
             }
             remaining = request;
@@ -98,6 +100,11 @@ final class RangeStreamService {
             } else {
                 read(request, Need.of(request), request.getSerializable() ? Freshness.LOCAL : Freshness.LINEARIZABLE);
             }
+        }
+
+        @Override
+        public void closed() {
+            retained.close();
         }
 
         private void read(RangeRequest request, Need need, Freshness freshness) {

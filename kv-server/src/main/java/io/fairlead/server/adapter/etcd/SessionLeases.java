@@ -7,9 +7,7 @@ import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
 
 /**
@@ -18,8 +16,6 @@ import java.util.function.LongFunction;
  */
 final class SessionLeases {
     private static final long TTL_SECONDS = 60;
-    private static final Executor RENEWAL_EXECUTOR =
-            CompletableFuture.delayedExecutor(TTL_SECONDS / 3, TimeUnit.SECONDS);
 
     private final LeaseOperations leases;
 
@@ -33,10 +29,10 @@ final class SessionLeases {
             return call.apply(lease);
         }
         return leases.grant(caller, 0, TTL_SECONDS).thenCompose(granted -> {
-            AtomicBoolean finished = new AtomicBoolean();
+            CompletableFuture<Boolean> finished = new CompletableFuture<>();
             keepAlive(granted.getID(), finished);
             return call.apply(granted.getID()).whenComplete((response, failure) -> {
-                finished.set(true);
+                finished.complete(true);
                 if (failure != null) {
                     leases.revoke(Caller.SERVER, granted.getID());
                 }
@@ -44,12 +40,15 @@ final class SessionLeases {
         });
     }
 
-    private void keepAlive(long lease, AtomicBoolean finished) {
-        RENEWAL_EXECUTOR.execute(() -> {
-            if (!finished.get()) {
-                leases.renew(Caller.SERVER, lease).whenComplete((ttl, failure) -> keepAlive(lease, finished));
-            }
-        });
+    /** The timer is cancelled when the call finishes, so that short calls leave nothing in memory. */
+    private void keepAlive(long lease, CompletableFuture<Boolean> finished) {
+        var unused = finished.copy()
+                .completeOnTimeout(false, TTL_SECONDS / 3, TimeUnit.SECONDS)
+                .thenAccept(hasFinished -> {
+                    if (!hasFinished) {
+                        leases.renew(Caller.SERVER, lease).whenComplete((ttl, failure) -> keepAlive(lease, finished));
+                    }
+                });
     }
 
     /**

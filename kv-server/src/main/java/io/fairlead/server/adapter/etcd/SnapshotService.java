@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotService {
     private static final int BLOB_BYTES = 32 << 10;
 
-    /** Limited because each transfer keeps old versions in the store. */
-    private static final int MAX_CONCURRENT_TRANSFERS = 4;
-
     /** A transfer that has been idle for this long may be aborted to admit a new one. */
     private static final long MAX_IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -64,7 +61,8 @@ final class SnapshotService {
     private boolean admit(Transfer next) {
         Optional<Transfer> idle = Optional.empty();
         synchronized (transfers) {
-            if (transfers.size() == MAX_CONCURRENT_TRANSFERS) {
+            // Each transfer keeps old versions in the store.
+            if (EtcdLimits.SNAPSHOT_DOWNLOADS.isExceededBy(transfers.size() + 1L)) {
                 idle = transfers.stream()
                         .max(Comparator.comparingLong(Transfer::idleNanos))
                         .filter(transfer -> transfer.idleNanos() > MAX_IDLE_NANOS);
@@ -125,14 +123,11 @@ final class SnapshotService {
                 return;
             }
             hasStarted = true;
-            if (!admit(this)) {
-                responses.fail(EtcdErrors.TOO_MANY_REQUESTS);
-                return;
-            }
-            replica.members(caller, Freshness.LOCAL)
+            replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> takePlace())
+                    .thenCompose(admitted -> replica.members(Caller.SERVER, Freshness.LOCAL))
                     .thenCompose(members -> replica.read(
                             caller,
-                            Need.ROOT,
+                            Need.NOTHING,
                             Freshness.LOCAL,
                             Length.LONG,
                             store -> retain(store.backup(members, BLOB_BYTES))))
@@ -143,6 +138,16 @@ final class SnapshotService {
                             measure(opened);
                         }
                     });
+        }
+
+        private boolean takePlace() {
+            if (!admit(this)) {
+                throw new RequestException(EtcdErrors.TOO_MANY_REQUESTS);
+            }
+            if (isClosed()) {
+                unregister(this); // The call ended during the permission check.
+            }
+            return true;
         }
 
         /** Takes ownership of an opened backup, or closes it if the call is already closed. */

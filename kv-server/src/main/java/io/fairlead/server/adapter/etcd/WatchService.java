@@ -14,16 +14,14 @@ import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.kv.wire.ProtoWriter;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Requests;
 import io.fairlead.server.rpc.Responses;
-import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 
 /** etcd's Watch service. Maps a gRPC stream to watches on the store. */
 final class WatchService {
-    /** At this many unsent bytes, event delivery pauses until the client has read them all. */
-    private static final int MAX_WAITING_BYTES = 256 << 10;
+    /** The heap of a queued request, apart from its keys. */
+    private static final int QUEUED_REQUEST_BYTES = 192;
 
     private static final byte[] WHOLE_KEY_SPACE = {0};
 
@@ -99,34 +97,53 @@ final class WatchService {
     /** One Watch call. Requests arrive on the connection's thread, and notifications on the watch thread. */
     private final class WatchCall implements Requests<WatchRequest>, WatchListener {
         private final Responses responses;
+        private final RetainedRequests queued;
         private final WatchStream stream;
 
         WatchCall(Replica replica, Caller caller, Responses responses) {
             this.responses = responses;
+            this.queued = new RetainedRequests(replica.memory(), responses);
             this.stream = replica.watch(caller, this);
         }
 
         @Override
         public void next(WatchRequest request) {
             switch (request.getRequestUnionCase()) {
-                case CREATE_REQUEST ->
-                    stream.create(request.getCreateRequest().getWatchId(), specOf(request.getCreateRequest()));
-                case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
-                case PROGRESS_REQUEST -> stream.requestProgress();
+                case CREATE_REQUEST -> {
+                    WatchSpec spec = specOf(request.getCreateRequest());
+                    enqueue(
+                            spec.keyBytes(),
+                            () -> stream.create(request.getCreateRequest().getWatchId(), spec));
+                }
+                case CANCEL_REQUEST ->
+                    enqueue(0, () -> stream.cancel(request.getCancelRequest().getWatchId()));
+                case PROGRESS_REQUEST -> enqueue(0, stream::requestProgress);
                 case REQUESTUNION_NOT_SET -> {
                     // etcd ignores it, too.
                 }
             }
         }
 
+        private void enqueue(int keyBytes, Runnable request) {
+            if (queued.tryAdd((long) QUEUED_REQUEST_BYTES + keyBytes)) {
+                request.run();
+            }
+        }
+
+        @Override
+        public void dequeued(int keyBytes) {
+            queued.remove((long) QUEUED_REQUEST_BYTES + keyBytes);
+        }
+
         @Override
         public void closed() {
             stream.close();
+            queued.close();
         }
 
         @Override
         public boolean isReady() {
-            if (responses.waitingBytes() < MAX_WAITING_BYTES) {
+            if (!EtcdLimits.UNREAD_EVENTS.isExceededBy(responses.waitingBytes())) {
                 return true;
             }
             responses.whenDrained(stream::resume);
@@ -204,7 +221,8 @@ final class WatchService {
 
         @Override
         public void abandoned() {
-            responses.fail(new RpcError(Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"));
+            EtcdLimits.QUEUED_WATCH_REQUESTS.count();
+            responses.fail(EtcdErrors.TOO_MANY_REQUESTS);
         }
 
         private WatchResponse.Builder response(long watchId, long revision) {

@@ -115,6 +115,7 @@ public final class HealthService {
     private final class Watcher implements Requests<HealthCheckRequest> {
         private final Responses responses;
         private String service = "";
+        private boolean hasStarted;
 
         Watcher(Responses responses) {
             this.responses = responses;
@@ -122,10 +123,17 @@ public final class HealthService {
 
         @Override
         public void next(HealthCheckRequest request) {
+            if (hasStarted) {
+                return;
+            }
+            hasStarted = true;
             synchronized (HealthService.this) {
-                service = request.getService();
-                watchers.add(this);
-                sendStatus(statuses.getOrDefault(service, ServingStatus.SERVICE_UNKNOWN));
+                ServingStatus status = statuses.get(request.getService());
+                if (status != null) { // No service is added later, so an unknown name, of any length, need not be kept.
+                    service = request.getService();
+                    watchers.add(this);
+                }
+                sendStatus(status == null ? ServingStatus.SERVICE_UNKNOWN : status);
             }
         }
 

@@ -9,10 +9,12 @@ import io.fairlead.server.api.proto.reflection.v1.ServerReflectionRequest;
 import io.fairlead.server.api.proto.reflection.v1.ServerReflectionResponse;
 import io.fairlead.server.api.proto.reflection.v1.ServiceResponse;
 import io.fairlead.server.api.proto.reflection.v1alpha.ReflectionProto;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Requests;
 import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.rpc.Rpc;
+import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -44,6 +46,7 @@ public final class ReflectionService {
 
     private final class ReflectionCall implements Requests<ServerReflectionRequest> {
         private final Responses responses;
+        private boolean hasFailed;
 
         ReflectionCall(Responses responses) {
             this.responses = responses;
@@ -51,7 +54,18 @@ public final class ReflectionService {
 
         @Override
         public void next(ServerReflectionRequest request) {
-            responses.send(handle(request).toByteArray());
+            if (hasFailed) {
+                return;
+            }
+            try {
+                GrpcLimits.REFLECTION_REQUEST.check(request.getSerializedSize());
+                // A request of 20 bytes can have a response of 50 KB, so flow control alone is not enough.
+                GrpcLimits.UNREAD_REFLECTION.check(responses.waitingBytes());
+                responses.send(handle(request).toByteArray());
+            } catch (LimitExceededException e) {
+                hasFailed = true;
+                responses.fail(new RpcError(Code.RESOURCE_EXHAUSTED, e.getMessage()));
+            }
         }
 
         @Override

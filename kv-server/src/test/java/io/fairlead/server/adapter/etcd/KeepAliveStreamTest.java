@@ -11,16 +11,36 @@ import io.fairlead.server.rpc.RpcError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class KeepAliveStreamTest {
     private final List<String> sent = new ArrayList<>();
+    private final AtomicLong freePlaces = new AtomicLong(2);
+
+    @Test
+    void too_many_unanswered_renewals_close_only_the_stream_that_sends_them() {
+        CompletableFuture<Long> answer = new CompletableFuture<>();
+        KeepAliveStream flooded =
+                new KeepAliveStream(lease -> answer, ResponseHeader::getDefaultInstance, new Client(), freePlaces);
+        for (int i = 0; i < 5; i++) {
+            flooded.next(renewal(1));
+        }
+        new KeepAliveStream(lease -> answer, ResponseHeader::getDefaultInstance, new Client(), freePlaces)
+                .next(renewal(2));
+
+        answer.complete(10L);
+
+        assertThat(sent).hasSize(2).endsWith("2 for 10 s");
+        assertThat(sent.get(0)).contains("etcd_pending_renewals");
+        assertThat(freePlaces).hasValue(2);
+    }
 
     @Test
     void renewals_are_answered_in_their_order_and_the_stream_ends_behind_the_last() {
         List<CompletableFuture<Long>> answers = List.of(new CompletableFuture<>(), new CompletableFuture<>());
         KeepAliveStream stream = new KeepAliveStream(
-                lease -> answers.get((int) lease), ResponseHeader::getDefaultInstance, new Client());
+                lease -> answers.get((int) lease), ResponseHeader::getDefaultInstance, new Client(), freePlaces);
         stream.next(renewal(0));
         stream.next(renewal(1));
         stream.end();
@@ -42,7 +62,8 @@ class KeepAliveStreamTest {
                 return copy;
             }
         };
-        new KeepAliveStream(lease -> stage, ResponseHeader::getDefaultInstance, new Client()).next(renewal(7));
+        new KeepAliveStream(lease -> stage, ResponseHeader::getDefaultInstance, new Client(), freePlaces)
+                .next(renewal(7));
 
         stage.complete(10L);
         copy.complete(10L);

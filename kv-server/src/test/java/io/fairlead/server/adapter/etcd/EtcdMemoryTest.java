@@ -1,0 +1,169 @@
+package io.fairlead.server.adapter.etcd;
+
+import static io.fairlead.server.TestMember.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fairlead.kv.proto.LeaderRequest;
+import io.fairlead.kv.proto.LeaderResponse;
+import io.fairlead.kv.proto.LockRequest;
+import io.fairlead.kv.proto.LockResponse;
+import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.kv.proto.WatchCreateRequest;
+import io.fairlead.kv.proto.WatchRequest;
+import io.fairlead.kv.proto.WatchResponse;
+import io.fairlead.server.TestMember;
+import io.fairlead.server.api.proto.reflection.v1.ServerReflectionRequest;
+import io.fairlead.server.api.proto.reflection.v1.ServerReflectionResponse;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.MemoryBudget.Use;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What etcd's clients make a member keep is charged to its memory budget. */
+class EtcdMemoryTest {
+    private static final String LONG_KEY = "k".repeat(200_000);
+
+    private static TestMember member;
+    private static MemoryBudget memory;
+
+    private final List<MemoryBudget.Account> others = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws Exception {
+        member = new TestMember();
+        memory = member.replica().memory();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        member.close();
+    }
+
+    @AfterEach
+    void everything_is_released() {
+        others.forEach(MemoryBudget.Account::close);
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(5))
+                .untilAsserted(() -> assertThat(memory.bytes(Use.SUBSCRIPTIONS) + memory.bytes(Use.REQUESTS))
+                        .isZero());
+    }
+
+    /** Leaves memory only for clients that use little. */
+    private void fill(Use use) {
+        MemoryBudget.Account other = memory.open(use);
+        other.charge(memory.maxBytes(use) / 4 * 3);
+        others.add(other);
+    }
+
+    private static TestMember.Stream<WatchRequest, WatchResponse> watchStream() {
+        return member.stream(
+                "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
+    }
+
+    private static WatchRequest create(String key) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key)))
+                .build();
+    }
+
+    private static TestMember.Stream<LeaderRequest, LeaderResponse> observe(String name) {
+        var stream = member.stream(
+                "v3electionpb.Election/Observe",
+                LeaderRequest.getDefaultInstance(),
+                LeaderResponse.getDefaultInstance());
+        stream.send(LeaderRequest.newBuilder().setName(utf8(name)).build());
+        return stream;
+    }
+
+    @Test
+    void a_watch_without_memory_for_its_key_is_cancelled_and_the_stream_continues() throws Exception {
+        fill(Use.SUBSCRIPTIONS);
+        try (var stream = watchStream()) {
+            stream.send(create(LONG_KEY));
+            assertThat(stream.next().getCancelReason()).contains("ResourceExhausted", "subscription_memory_bytes");
+
+            stream.send(create("short"));
+            assertThat(stream.next().getCanceled()).isFalse();
+            member.put("short", 0);
+            assertThat(stream.next().getEventsCount()).isOne();
+        }
+    }
+
+    @Test
+    void a_watch_stream_without_memory_for_its_queue_is_closed() throws Exception {
+        fill(Use.REQUESTS);
+        try (var stream = watchStream()) {
+            stream.send(create(LONG_KEY));
+            assertThat(stream.status().getDescription()).contains("request_memory_bytes");
+        }
+    }
+
+    @Test
+    void a_lock_or_observer_without_memory_is_rejected_without_effect() throws Exception {
+        fill(Use.SUBSCRIPTIONS);
+        long revision = member.replica().revision();
+
+        assertThatThrownBy(() -> member.call(
+                        "v3lockpb.Lock/Lock",
+                        LockRequest.newBuilder().setName(utf8(LONG_KEY)).build(),
+                        LockResponse.getDefaultInstance()))
+                .hasMessageContaining("subscription_memory_bytes");
+        try (var stream = observe(LONG_KEY)) {
+            assertThat(stream.status().getDescription()).contains("subscription_memory_bytes");
+        }
+        assertThat(member.replica().revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void an_observer_ignores_further_requests() throws Exception {
+        member.put("first/1", 0);
+        member.put("second/1", 0);
+        try (var stream = observe("first")) {
+            stream.send(LeaderRequest.newBuilder().setName(utf8("second")).build());
+            assertThat(stream.next().getKv().getKey()).isEqualTo(utf8("first/1"));
+            member.put("first/1", 0);
+            assertThat(stream.next().getKv().getKey()).isEqualTo(utf8("first/1"));
+        }
+    }
+
+    @Test
+    void a_transaction_is_charged_by_its_parsed_size() {
+        TxnRequest request = nested(nested(TxnRequest.getDefaultInstance()));
+        assertThat(member.call("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance())
+                        .getResponsesCount())
+                .isEqualTo(40);
+
+        fill(Use.REQUESTS);
+
+        assertThatThrownBy(() -> member.call("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance()))
+                .hasMessageContaining("request_memory_bytes");
+    }
+
+    private static TxnRequest nested(TxnRequest inner) {
+        return TxnRequest.newBuilder()
+                .addAllSuccess(Collections.nCopies(
+                        40, RequestOp.newBuilder().setRequestTxn(inner).build()))
+                .build();
+    }
+
+    @Test
+    void a_large_reflection_request_is_not_echoed() throws Exception {
+        try (var stream = member.stream(
+                "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+                ServerReflectionRequest.getDefaultInstance(),
+                ServerReflectionResponse.getDefaultInstance())) {
+            stream.send(ServerReflectionRequest.newBuilder().setHost(LONG_KEY).build());
+            assertThat(stream.status().getDescription()).contains("reflection_request_bytes");
+        }
+    }
+}
