@@ -2,6 +2,7 @@ package io.fairlead.server;
 
 import io.fairlead.server.bootstrap.SystemdNotifier;
 import io.fairlead.server.logging.MemberLog;
+import io.fairlead.server.logging.Secrets;
 import io.fairlead.server.settings.Program;
 import io.fairlead.server.settings.UsageException;
 import java.security.Security;
@@ -37,7 +38,7 @@ public final class Main {
         try {
             config = Settings.read(program, arguments, System.getenv());
         } catch (StartException e) {
-            System.err.println(program.label() + ": " + e.getMessage());
+            System.err.println(program.label() + ": " + Secrets.redactUrls(String.valueOf(e.getMessage())));
             System.exit(program == Program.KV_SERVER || e instanceof UsageException ? 2 : 1);
             return;
         }

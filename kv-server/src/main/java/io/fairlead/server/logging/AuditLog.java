@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog implements Audit {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-    /** Each queued line has at most a few thousand characters. */
-    private static final int QUEUE_SIZE = 4 << 10;
+    /** The queue holds fewer lines that are longer than this, to bound its memory. */
+    private static final int USUAL_LINE_CHARS = 1024;
 
     /** How often the file size is checked. */
     private static final double SIZE_CHECK_MILLIS = 100;
@@ -61,7 +61,7 @@ public final class AuditLog implements Audit {
         output.setEncoder(new LineEncoder());
         output.start();
         appender.setContext(context);
-        appender.setQueueSize(QUEUE_SIZE);
+        appender.setQueueSize(LogLimits.AUDIT_QUEUE.maxInt());
         appender.setNeverBlock(true);
         appender.addAppender(output);
         appender.start();
@@ -125,7 +125,9 @@ public final class AuditLog implements Audit {
 
     @Override
     public void done(Deed deed) {
-        if (appender.getRemainingCapacity() == 0) {
+        String line = format(deed);
+        long weight = Math.max(line.length(), USUAL_LINE_CHARS);
+        if (LogLimits.AUDIT_QUEUE.isExceededBy(appender.getNumberOfElementsInQueue() * weight / USUAL_LINE_CHARS + 1)) {
             if (dropped.getAndIncrement() == 0) {
                 LOG.warn("audit log queue is full: entries are dropped, and the next entry reports how many");
             }
@@ -139,13 +141,18 @@ public final class AuditLog implements Audit {
                     .append("}\n")
                     .toString());
         }
+        appender.doAppend(line);
+    }
+
+    /** The objects are bounded by their producer. They are not redacted, or a key's name could hide it from the audit. */
+    private String format(Deed deed) {
         StringBuilder line = beginLine();
-        add(line.append(','), "user", deed.user());
+        add(line.append(','), "user", LogText.cut(deed.user(), LogLimits.FIELD_CHARS));
         add(line.append(','), "from", deed.address());
-        add(line.append(','), "call", deed.call());
+        add(line.append(','), "call", LogText.cut(deed.call(), LogLimits.FIELD_CHARS));
         add(line.append(",\"objects\":"), deed.objects());
-        add(line.append(','), "outcome", deed.outcome());
-        appender.doAppend(line.append("}\n").toString());
+        add(line.append(','), "outcome", Secrets.redact(LogText.cut(deed.outcome(), LogLimits.FIELD_CHARS)));
+        return line.append("}\n").toString();
     }
 
     private StringBuilder beginLine() {

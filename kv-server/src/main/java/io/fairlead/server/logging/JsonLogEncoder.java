@@ -48,18 +48,14 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     /** Appends the text as a JSON string. */
     static void quote(StringBuilder line, String text) {
         line.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char character = text.charAt(i);
-            if (character == '"' || character == '\\') {
-                line.append('\\').append(character);
-            } else if (character == '\n') {
-                line.append("\\n");
-            } else if (character < ' ') {
-                line.append(String.format(Locale.ROOT, "\\u%04x", (int) character));
-            } else {
-                line.append(character);
+        text.codePoints().forEach(character -> {
+            switch (character) {
+                case '"', '\\' -> line.append('\\').append((char) character);
+                case '\n' -> line.append("\\n");
+                case '\t' -> line.append("\\t");
+                default -> LogText.append(line, character);
             }
-        }
+        });
         line.append('"');
     }
 

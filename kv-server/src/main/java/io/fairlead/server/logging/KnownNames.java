@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any. Names are the same for all servers of a process, as the log is.
  */
 public final class KnownNames {
+    /** Names are added to a message after it has been bounded and escaped. */
+    private static final int MAX_NAME_CHARS = 64;
+
     private static final Map<Long, String> MEMBERS = new ConcurrentHashMap<>();
     private static final Map<Long, String> GROUPS = new ConcurrentHashMap<>();
 
@@ -20,7 +23,7 @@ public final class KnownNames {
     /** Registers a member's name. */
     public static void registerMember(long id, String name) {
         if (!name.isEmpty()) {
-            MEMBERS.put(id, name);
+            MEMBERS.put(id, LogText.escape(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS))));
         }
     }
 

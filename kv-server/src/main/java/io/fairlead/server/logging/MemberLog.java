@@ -10,6 +10,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The default Logback configuration of a server process, used if there is no configuration file. It equals
@@ -20,14 +21,25 @@ public final class MemberLog extends ContextAwareBase implements Configurator {
 
     private static volatile boolean isEnabled;
 
-    /** Enables this configuration. Must be called before anything is logged. */
+    /** Enables this configuration, and routes all other diagnostics to it. Must be called before anything is logged. */
     public static void enable() {
         isEnabled = true;
+        if (System.getProperty("java.util.logging.config.file") == null) {
+            System.getProperties().putIfAbsent("java.util.logging.config.class", JavaLoggingBridge.class.getName());
+        }
+        if (Thread.getDefaultUncaughtExceptionHandler() == null) {
+            Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> LoggerFactory.getLogger(Thread.class)
+                    .error("uncaught exception: thread={}", thread.getName(), failure));
+        }
     }
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
-        if (!isEnabled || hasConfigFile()) {
+        if (!isEnabled) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        if (hasConfigFile()) {
+            SafeEventFilter.install(context);
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         setUp(context);

@@ -20,18 +20,9 @@ public final class Names extends MessageConverter {
     private static final Pattern NUMBERS =
             Pattern.compile("\\bgroup=(\\d{1,18})\\b|(?<![\\w./-])(" + DECIMAL + "|[0-9a-f]{12,16})\\b");
 
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}&&[^\t]]");
-
     @Override
     public String convert(ILoggingEvent event) {
-        return oneLine(named(event.getFormattedMessage()));
-    }
-
-    /** Escapes control characters, so that client input cannot forge log lines or control a terminal. */
-    static String oneLine(String text) {
-        return CONTROL.matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(
-                        "\\u%04x".formatted((int) found.group().charAt(0))));
+        return named(SafeEvent.format(event));
     }
 
     /** Adds the names of all members and groups that the text mentions. */

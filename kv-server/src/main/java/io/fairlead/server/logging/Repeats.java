@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Logback appender that suppresses repeated lines. Of lines that differ only in counts and times, it forwards the
  * first three per minute, and later a summary with the number suppressed. Debug lines are always forwarded.
+ * It keeps and forwards only {@linkplain SafeEvent safe copies} of events.
  *
  * <p><b>Threads:</b> any; Logback serializes the calls.
  */
@@ -35,6 +36,7 @@ public final class Repeats extends AppenderBase<ILoggingEvent> implements Append
     private static final class Kind {
         private final long sinceMillis;
         private int count;
+        /** The last suppressed line, without its stack trace. */
         private @Nullable ILoggingEvent last;
 
         Kind(long sinceMillis) {
@@ -43,12 +45,13 @@ public final class Repeats extends AppenderBase<ILoggingEvent> implements Append
     }
 
     @Override
-    protected void append(ILoggingEvent event) {
+    protected void append(ILoggingEvent original) {
+        ILoggingEvent event = SafeEvent.of((LoggerContext) getContext(), original);
         endPeriods(event.getTimeStamp() - PERIOD_MILLIS);
         if (event.getLevel().isGreaterOrEqual(Level.INFO)) {
             Kind kind = kinds.computeIfAbsent(kindOf(event), any -> new Kind(event.getTimeStamp()));
             if (++kind.count > FIRST_FEW) {
-                kind.last = event;
+                kind.last = withMessage(event, event.getFormattedMessage());
                 return;
             }
         }
@@ -70,19 +73,19 @@ public final class Repeats extends AppenderBase<ILoggingEvent> implements Append
                 return;
             }
             oldest.remove();
-            if (kind.last != null && getContext() instanceof LoggerContext context) {
-                behind.appendLoopOnAppenders(summary(context, kind, kind.last));
+            if (kind.last != null) {
+                String summary = kind.last.getFormattedMessage() + " (the last of " + (kind.count - FIRST_FEW)
+                        + " similar messages that were suppressed)";
+                behind.appendLoopOnAppenders(withMessage(kind.last, summary));
             }
         }
     }
 
-    private static ILoggingEvent summary(LoggerContext context, Kind kind, ILoggingEvent last) {
-        Logger logger = context.getLogger(last.getLoggerName());
-        String text = last.getFormattedMessage() + " (the last of " + (kind.count - FIRST_FEW)
-                + " similar messages that were suppressed)";
-        LoggingEvent summary = new LoggingEvent(Repeats.class.getName(), logger, last.getLevel(), text, null, null);
-        summary.setTimeStamp(last.getTimeStamp());
-        return summary;
+    private ILoggingEvent withMessage(ILoggingEvent event, String message) {
+        Logger logger = ((LoggerContext) getContext()).getLogger(event.getLoggerName());
+        LoggingEvent copy = new LoggingEvent(Repeats.class.getName(), logger, event.getLevel(), message, null, null);
+        copy.setTimeStamp(event.getTimeStamp());
+        return copy;
     }
 
     @Override

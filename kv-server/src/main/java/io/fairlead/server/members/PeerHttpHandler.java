@@ -147,6 +147,14 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
                 : featureLevel.getAsInt() > supported;
     }
 
+    /** A page could read the diagnostics through DNS rebinding. Node.js also sends Accept-Language, with Sec-Fetch-Mode. */
+    private static boolean isFromBrowser(HttpRequest request) {
+        return request.headers().contains(HttpHeaderNames.ORIGIN)
+                || request.headers().contains("sec-fetch-site")
+                || (request.headers().contains(HttpHeaderNames.ACCEPT_LANGUAGE)
+                        && !request.headers().contains("sec-fetch-mode"));
+    }
+
     private final class RequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         private boolean hasRequest;
 
@@ -159,6 +167,8 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
             ctx.channel().config().setAutoRead(false);
             if (request.decoderResult().isFailure()) {
                 write(ctx, HttpResponseStatus.BAD_REQUEST, "the request is malformed, or its headers are too long\n");
+            } else if (isFromBrowser(request)) {
+                write(ctx, HttpResponseStatus.FORBIDDEN, "the peer port does not serve browsers, whatever --cors allows\n");
             } else {
                 respond(ctx, request);
             }

@@ -137,6 +137,9 @@ final class RequestSummary {
     }
 
     private void add(String what, ByteString key, ByteString end) {
+        if (isFull) {
+            return;
+        }
         if (end.isEmpty()) {
             add(what + text(key));
         } else if (end.size() == 1 && end.byteAt(0) == 0) {
@@ -151,6 +154,11 @@ final class RequestSummary {
         return key.size() <= MAX_CHARS
                 ? key.toStringUtf8()
                 : key.substring(0, MAX_CHARS).toStringUtf8() + "..";
+    }
+
+    /** Bounds a name that a client chose. */
+    static String shorten(String name) {
+        return name.length() <= MAX_CHARS ? name : name.substring(0, MAX_CHARS) + "..";
     }
 
     private void add(String object) {

@@ -71,7 +71,8 @@ public final class SlowCalls {
             if (last.size() == MAX_RETAINED) {
                 last.removeLast();
             }
-            last.addFirst(new SlowCall(clock.instant(), caller.call(), user, caller.address(), took, reason));
+            last.addFirst(new SlowCall(
+                    clock.instant(), caller.call(), RequestSummary.shorten(user), caller.address(), took, reason));
             if (System.nanoTime() - lastLogNanos < PERIOD_NANOS) {
                 suppressed++;
                 return;

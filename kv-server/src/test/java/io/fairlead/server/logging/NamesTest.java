@@ -33,12 +33,6 @@ class NamesTest {
     }
 
     @Test
-    void what_clients_call_something_is_no_line_of_its_own() {
-        assertThat(Names.oneLine("key=a\n2026-12-22 ERROR b\u001b[2J\tc"))
-                .isEqualTo("key=a\\u000a2026-12-22 ERROR b\\u001b[2J\tc");
-    }
-
-    @Test
     void everything_else_stays_as_it_is() {
         String line =
                 "took snapshot=1f00aa11bb22cc33 index=123456789 bytes=1234567890123 in /data/8111111111111111111/x";
