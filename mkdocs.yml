@@ -99,6 +99,7 @@ nav:
       - Authentication and authorization (RBAC): security/authentication.md
       - Rate limits and quotas: security/rate-limits.md
       - Audit log: security/audit-log.md
+      - Browsers, CORS and DNS rebinding: security/browsers.md
   - Operations:
       - Membership and learners: operations/membership.md
       - Rolling upgrade and rollback: operations/upgrade.md

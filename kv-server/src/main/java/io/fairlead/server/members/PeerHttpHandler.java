@@ -168,7 +168,10 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
             if (request.decoderResult().isFailure()) {
                 write(ctx, HttpResponseStatus.BAD_REQUEST, "the request is malformed, or its headers are too long\n");
             } else if (isFromBrowser(request)) {
-                write(ctx, HttpResponseStatus.FORBIDDEN, "the peer port does not serve browsers, whatever --cors allows\n");
+                write(
+                        ctx,
+                        HttpResponseStatus.FORBIDDEN,
+                        "the peer port does not serve browsers, whatever --cors allows\n");
             } else {
                 respond(ctx, request);
             }

@@ -51,6 +51,15 @@ class PeerHttpHandlerTest {
     }
 
     @Test
+    void a_browser_is_rejected() {
+        send("GET /members HTTP/1.1\r\nAccept-Language: en\r\n\r\n");
+
+        ByteBuf response = channel.readOutbound();
+        assertThat(response.toString(UTF_8)).startsWith("HTTP/1.1 403");
+        response.release();
+    }
+
+    @Test
     void sending_slowly_does_not_extend_the_deadline() {
         for (String part : List.of("GET /ver", "sion")) {
             send(part);
