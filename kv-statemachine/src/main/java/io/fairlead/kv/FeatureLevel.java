@@ -17,6 +17,9 @@ public final class FeatureLevel {
     /** Adds {@link KvCommand.Kind#ATOMIC_WRITE} and operator overrides of registry instances. */
     public static final int ATOMIC_WRITES = 2;
 
+    /** Adds the built-in limits of {@code DefaultLimit}. It is the same level as {@link #ATOMIC_WRITES}. */
+    public static final int DEFAULT_LIMITS = ATOMIC_WRITES;
+
     /** The highest level that this build supports. */
     public static final int SUPPORTED = ATOMIC_WRITES;
 

@@ -51,7 +51,11 @@ public enum KvError {
     ROOT_USER_MISSING(Code.FAILED_PRECONDITION, "root user does not exist"),
     ROOT_ROLE_MISSING(Code.FAILED_PRECONDITION, "root user does not have root role"),
     /** The request needs a higher {@link FeatureLevel} than the cluster has. */
-    NOT_CAPABLE(Code.FAILED_PRECONDITION, "not capable");
+    NOT_CAPABLE(Code.FAILED_PRECONDITION, "not capable"),
+    /** A key with its value, a user or a role would be larger than its limit. */
+    ITEM_TOO_LARGE(Code.INVALID_ARGUMENT, "limit exceeded"),
+    /** The total of a built-in limit is reached. A retry fails until data is deleted or the limit is raised. */
+    CAPACITY_EXCEEDED(Code.RESOURCE_EXHAUSTED, "limit exceeded");
 
     private final int code;
     private final String message;

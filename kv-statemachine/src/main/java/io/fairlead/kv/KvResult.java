@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.wire.ProtoWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,23 @@ public final class KvResult {
     private final long revision;
     private final byte[] body;
     private final @Nullable KvError error;
+    private final List<ExceededLimit> exceededLimits;
+
+    /**
+     * A built-in limit that rejected a request, or one write of a request to the ZooKeeper tree.
+     *
+     * @param name the name of the limit
+     * @param error the kind of rejection
+     * @param message the error message for the client
+     */
+    public record ExceededLimit(String name, KvError error, String message) {}
 
     private KvResult(long revision, byte[] body, @Nullable KvError error) {
+        this(revision, body, error, List.of());
+    }
+
+    private KvResult(long revision, byte[] body, @Nullable KvError error, List<ExceededLimit> exceededLimits) {
+        this.exceededLimits = exceededLimits;
         this.revision = revision;
         this.body = body;
         this.error = error;
@@ -56,6 +72,16 @@ public final class KvResult {
     /** Returns the result of a request that was executed at {@code revision}, but whose response is too large. */
     public static KvResult unanswered(long revision) {
         return new KvResult(revision, EMPTY, KvError.DONE_RESPONSE_TOO_LARGE);
+    }
+
+    /** Returns this result with the built-in limits that rejected the request or parts of it. */
+    public KvResult withExceededLimits(List<ExceededLimit> limits) {
+        return limits.isEmpty() ? this : new KvResult(revision, body, error, List.copyOf(limits));
+    }
+
+    /** Returns the built-in limits that rejected the request or parts of it. */
+    public List<ExceededLimit> exceededLimits() {
+        return exceededLimits;
     }
 
     /** Returns whether the request was rejected or its response is too large to return. */

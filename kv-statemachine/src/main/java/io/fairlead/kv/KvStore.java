@@ -1,8 +1,11 @@
 package io.fairlead.kv;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.limit.Limits;
+import io.fairlead.kv.limit.ProposalCheck;
 import io.fairlead.kv.mvcc.ChangeReader;
 import io.fairlead.kv.mvcc.Compactor;
 import io.fairlead.kv.mvcc.EndedVersions;
@@ -12,6 +15,7 @@ import io.fairlead.kv.mvcc.RangeQuery;
 import io.fairlead.kv.mvcc.RevisionTimes;
 import io.fairlead.kv.mvcc.StoreHash;
 import io.fairlead.kv.mvcc.StoreState;
+import io.fairlead.kv.mvcc.StoredVersion;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.mvcc.ViewReader;
 import io.fairlead.kv.mvcc.Views;
@@ -428,6 +432,21 @@ public final class KvStore {
     /** Returns the current rate limits and quotas of users and key prefixes. */
     public Limits limits() {
         return limits;
+    }
+
+    /**
+     * Checks a write against the default limits before it is proposed, if the feature level is too low for the state
+     * machine to enforce them. Returns the error, or empty if the write may be proposed.
+     */
+    public Optional<KvResult> checkProposal(MessageLite request) {
+        return featureLevel >= FeatureLevel.DEFAULT_LIMITS
+                ? Optional.empty()
+                : new ProposalCheck(limits, this::storedSize).refusal(request);
+    }
+
+    private long storedSize(ByteString key) {
+        StoredVersion found = new StoredVersion();
+        return read(keys -> keys.get(key.toByteArray(), 0, true, found) ? (long) key.size() + found.valueLength() : 0L);
     }
 
     void restored(Accounts otherAccounts, Limits otherLimits) {

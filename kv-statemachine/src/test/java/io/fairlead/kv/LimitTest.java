@@ -141,12 +141,12 @@ class LimitTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-                    @sys/limits/prefix/a | keys           | expected a value such as 'keys=1000 bytes=1000 requests=1000 watches=1000'
-                    @sys/limits/prefix/a | keys=-1        | expected a value such as 'keys=1000 bytes=1000 requests=1000 watches=1000'
-                    @sys/limits/prefix/a | keys=1 bytes   | expected a value such as 'keys=1000 bytes=1000 requests=1000 watches=1000'
-                    @sys/limits/prefix/a | leases=1       | 'leases' is not a valid limit for this key; use one of: keys, bytes, requests, watches
+                    @sys/limits/prefix/a | keys           | expected a value such as 'keys=1000 bytes=1000 requests=1000 watches=1000 item=1000'
+                    @sys/limits/prefix/a | keys=-1        | expected a value such as 'keys=1000 bytes=1000 requests=1000 watches=1000 item=1000'
+                    @sys/limits/prefix/a | keys=1 bytes   | expected a value such as 'keys=1000 bytes=1000 requests=1000 watches=1000 item=1000'
+                    @sys/limits/prefix/a | leases=1       | 'leases' is not a valid limit for this key; use one of: keys, bytes, requests, watches, item
                     @sys/limits/user/ann | bytes=5        | 'bytes' is not a valid limit for this key; use one of: requests, watches, leases
-                    @sys/limits/users    | keys=5         | the key must be @sys/limits/prefix/PREFIX or @sys/limits/user/NAME
+                    @sys/limits/users    | keys=5         | the key must be @sys/limits/prefix/PREFIX, @sys/limits/user/NAME, @sys/limits/auth or @sys/limits/cluster
                     """)
     void what_is_no_limit_is_refused_with_a_reason(String key, String text, String reason) {
         assertThat(put(key, text)).isEqualTo("etcdserver: malformed limit: " + reason);

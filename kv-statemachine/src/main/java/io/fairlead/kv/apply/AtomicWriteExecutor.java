@@ -11,6 +11,7 @@ import io.fairlead.kv.proto.Removal;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.table.LeaseTable;
+import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.txn.Txns;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,16 +63,18 @@ public final class AtomicWriteExecutor {
             return keyExecutor.txn(txn, maxAnswerBytes);
         }
         Map<Long, List<byte[]>> revoked = attachedKeys(write.getRevokesList());
+        Exemption exemption = exemptionOf(write);
         List<Long> granted = new ArrayList<>();
         for (LeaseGrantRequest grant : write.getGrantsList()) {
-            KvResult result = leaseExecutor.grant(grant, user);
+            KvResult result =
+                    leaseExecutor.grant(grant, user, exemption != Exemption.NONE || granted.size() < revoked.size());
             if (result.isError()) {
                 granted.forEach(leases::remove);
                 return result;
             }
             granted.add(grant.getID());
         }
-        KvResult result = keyExecutor.txn(txn.toBuilder().clearCompare().build(), maxAnswerBytes);
+        KvResult result = keyExecutor.txn(txn.toBuilder().clearCompare().build(), exemption, maxAnswerBytes);
         if (result.isError() && result.error() != KvError.DONE_RESPONSE_TOO_LARGE) {
             granted.forEach(leases::remove);
             return result;
@@ -79,6 +82,14 @@ public final class AtomicWriteExecutor {
         writeLastValues(write.getRemovalsList());
         remove(write.getRemovalsList(), revoked);
         return result.isError() ? KvResult.unanswered(keys.revision()) : KvResult.of(keys.revision(), result.body());
+    }
+
+    /** A write that a full store accepts must not fail at a default limit either. */
+    private static Exemption exemptionOf(AtomicWriteRequest write) {
+        if (!write.getIgnoresQuota()) {
+            return Exemption.NONE;
+        }
+        return write.getRemovalsCount() > 0 ? Exemption.ALL : Exemption.STATUS;
     }
 
     private static boolean isWellFormed(AtomicWriteRequest write) {

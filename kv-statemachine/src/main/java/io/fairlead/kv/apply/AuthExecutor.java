@@ -1,10 +1,15 @@
 package io.fairlead.kv.apply;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Accounts;
+import io.fairlead.kv.auth.Accounts.Totals;
+import io.fairlead.kv.limit.DefaultLimit;
+import io.fairlead.kv.limit.Limit.Kind;
+import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.proto.AuthRoleGrantPermissionRequest;
 import io.fairlead.kv.proto.AuthRoleRevokePermissionRequest;
 import io.fairlead.kv.proto.AuthState;
@@ -19,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes users, roles and permissions, by etcd's rules.
@@ -47,11 +53,15 @@ public final class AuthExecutor {
     private static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final transient KvError error;
+        private final transient KvResult result;
 
         Refused(KvError error) {
-            super(error.message(), null, false, false);
-            this.error = error;
+            this(KvResult.failed(error));
+        }
+
+        Refused(KvResult result) {
+            super(result.errorMessage(), null, false, false);
+            this.result = result;
         }
     }
 
@@ -64,7 +74,7 @@ public final class AuthExecutor {
             }
             return KvResult.of(store.keys().revision());
         } catch (Refused e) {
-            return KvResult.failed(e.error);
+            return e.result;
         }
     }
 
@@ -127,8 +137,38 @@ public final class AuthExecutor {
         if (!request.getOptions().getNoPassword()) {
             user.setPassword(password(request.getHashedPassword()));
         }
-        table.put(user.build());
+        put(user.build());
         return true;
+    }
+
+    private void put(User user) {
+        User before = accounts.user(user.getName().toStringUtf8());
+        checkLimits(before, user, accounts.totals().replacing(before, user));
+        table.put(user);
+    }
+
+    private void put(Role role) {
+        Role before = accounts.role(role.getName().toStringUtf8());
+        checkLimits(before, role, accounts.totals().replacing(before, role));
+        table.put(role);
+    }
+
+    private void checkLimits(@Nullable MessageLite before, MessageLite after, Totals next) {
+        if (store.limits().hasDefaults()) {
+            Totals now = accounts.totals();
+            checkLimit(Kind.ITEM, before == null ? 0 : before.getSerializedSize(), after.getSerializedSize());
+            checkLimit(Kind.USERS, now.users(), next.users());
+            checkLimit(Kind.ROLES, now.roles(), next.roles());
+            checkLimit(Kind.PERMISSIONS, now.permissions(), next.permissions());
+            checkLimit(Kind.BYTES, now.bytes(), next.bytes());
+        }
+    }
+
+    private void checkLimit(Kind kind, long before, long after) {
+        Limits limits = store.limits().limits();
+        if (after > Math.max(before, limits.effective(DefaultLimit.AUTH).most(kind))) {
+            throw new Refused(limits.exceeded(DefaultLimit.AUTH, kind));
+        }
     }
 
     private static void requireName(String name, KvError ifEmpty) {
@@ -168,7 +208,7 @@ public final class AuthExecutor {
     private boolean changePassword(AuthUserChangePasswordRequest request) {
         User user = user(request.getName());
         if (!user.getOptions().getNoPassword()) {
-            table.put(user.toBuilder()
+            put(user.toBuilder()
                     .setPassword(password(request.getHashedPassword()))
                     .build());
         }
@@ -186,7 +226,7 @@ public final class AuthExecutor {
         List<String> roles = new ArrayList<>(user.getRolesList());
         roles.add(role);
         roles.sort(Comparator.naturalOrder());
-        table.put(user.toBuilder().clearRoles().addAllRoles(roles).build());
+        put(user.toBuilder().clearRoles().addAllRoles(roles).build());
         return true;
     }
 
@@ -215,7 +255,7 @@ public final class AuthExecutor {
         if (accounts.role(name) != null) {
             throw new Refused(KvError.ROLE_EXISTS);
         }
-        table.put(Role.newBuilder().setName(ByteString.copyFromUtf8(name)).build());
+        put(Role.newBuilder().setName(ByteString.copyFromUtf8(name)).build());
         return true;
     }
 
@@ -251,7 +291,7 @@ public final class AuthExecutor {
         List<Permission> permissions = without(role, granted.getKey(), granted.getRangeEnd());
         permissions.add(granted);
         permissions.sort(BY_KEY);
-        table.put(role.toBuilder()
+        put(role.toBuilder()
                 .clearKeyPermission()
                 .addAllKeyPermission(permissions)
                 .build());

@@ -8,6 +8,7 @@ import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.txn.Txns;
 import io.fairlead.kv.txn.WriteOps;
 import io.fairlead.kv.wire.ProtoWriter;
@@ -38,7 +39,7 @@ public final class KeyExecutor {
     public KvResult put(PutRequest put, int maxAnswerBytes) {
         Optional<KvError> wrong = KvRequests.validate(put);
         if (wrong.isEmpty()) {
-            store.limits().begin();
+            store.limits().begin(Exemption.NONE);
             wrong = writing.check(put);
         }
         if (wrong.isPresent()) {
@@ -64,6 +65,10 @@ public final class KeyExecutor {
 
     /** Compares, then does one thing or the other. */
     public KvResult txn(TxnRequest txn, int maxAnswerBytes) {
+        return txn(txn, Exemption.NONE, maxAnswerBytes);
+    }
+
+    KvResult txn(TxnRequest txn, Exemption exemption, int maxAnswerBytes) {
         Optional<KvError> wrong = KvRequests.validate(txn, Integer.MAX_VALUE);
         if (wrong.isPresent()) {
             return KvResult.failed(wrong.get());
@@ -73,7 +78,7 @@ public final class KeyExecutor {
         }
         out.clear(maxAnswerBytes);
         begin(Txns.mayChangeMuch(txn));
-        store.limits().begin();
+        store.limits().begin(exemption);
         wrong = Txns.write(keys, writing, txn, out);
         long revision = keys.endWrite();
         return wrong.isPresent() ? store.limits().refused(wrong.get()) : answer(revision);

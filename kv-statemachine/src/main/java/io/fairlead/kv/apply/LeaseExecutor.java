@@ -13,6 +13,7 @@ import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.wire.ProtoWriter;
+import java.util.Optional;
 
 /**
  * Executes what the log says of leases. A lease ends with all its keys in one revision, with two exceptions. One that expires
@@ -57,6 +58,11 @@ public final class LeaseExecutor {
 
     /** Makes a lease, whose id and time to live whoever proposed it has chosen; {@code user} is empty if users do not count. */
     public KvResult grant(LeaseGrantRequest request, String user) {
+        return grant(request, user, false);
+    }
+
+    /** A lease that {@code isExempt}, because it replaces another, is granted even at the cluster's limit. */
+    KvResult grant(LeaseGrantRequest request, String user, boolean isExempt) {
         long id = request.getID();
         long seconds = request.getTTL();
         if (id == 0) {
@@ -71,6 +77,10 @@ public final class LeaseExecutor {
         Limit limit = limits.limits().ofUser(user);
         if (limit != null && limit.isOf(Kind.LEASES) && leases.ownedBy(user) >= limit.most(Kind.LEASES)) {
             return KvResult.failed(KvError.LIMIT_EXCEEDED, limit.exceeded(Kind.LEASES));
+        }
+        Optional<KvResult> refusal = limits.limits().leaseRefusal();
+        if (refusal.isPresent() && limits.hasDefaults() && !isExempt) {
+            return refusal.get();
         }
         leases.grant(id, Math.max(1, seconds), user);
         ProtoWriter out = new ProtoWriter(32);

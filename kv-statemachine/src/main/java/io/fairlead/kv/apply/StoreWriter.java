@@ -34,7 +34,7 @@ public final class StoreWriter {
     private final ComparisonTable comparisons;
     private final AuthTable auth;
     private final FeatureLevelTable featureLevel;
-    private final LimitTable limits = new LimitTable();
+    private final LimitTable limits;
     private final RevisionTimes times;
     private long appliedIndex;
     private long appliedTerm;
@@ -43,12 +43,13 @@ public final class StoreWriter {
     public StoreWriter(KvDatabase db, KvOptions options) {
         this.db = db;
         batch = db.newBatch();
-        leases = new LeaseTable(db, batch);
+        featureLevel = new FeatureLevelTable(db, batch);
+        limits = new LimitTable(db, batch, featureLevel);
+        leases = new LeaseTable(db, batch, limits);
         alarms = new AlarmTable(db, batch);
         members = new MemberTable(db, batch);
         comparisons = new ComparisonTable(db, batch);
         auth = new AuthTable(db, batch);
-        featureLevel = new FeatureLevelTable(db, batch);
         times = new RevisionTimes(db, batch);
         StoreState state = StoreState.read(db);
         appliedIndex = state.appliedIndex();
@@ -56,7 +57,7 @@ public final class StoreWriter {
         keys = new MvccWriter(db, options, state, batch, leases, limits, tables());
         try {
             keys.takeBackUnfinished();
-            limits.load(keys);
+            limits.load(keys, leases::countCommitted);
         } catch (RuntimeException e) {
             keys.committed().release();
             throw e;
@@ -137,6 +138,7 @@ public final class StoreWriter {
     /** Writes everything since the last commit as one batch. Returns the view of it, which is yet to be published. */
     public View commit() {
         keys.write();
+        limits.write();
         StoreState state =
                 new StoreState(appliedIndex, appliedTerm, keys.revision(), keys.compactedRevision(), keys.skipped());
         state.writeTo(batch);

@@ -5,11 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvResult.ExceededLimit;
 import io.fairlead.kv.RestoredRevisions;
 import io.fairlead.kv.mvcc.MvccWriter;
 import io.fairlead.kv.mvcc.StoredVersion;
-import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TreeResponse;
 import io.fairlead.kv.proto.TreeWrite;
@@ -17,11 +18,14 @@ import io.fairlead.kv.proto.TreeWriteResult;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
+import io.fairlead.kv.table.LimitTable.Exemption;
 import io.fairlead.kv.tree.TreeEdit;
 import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,26 +73,33 @@ public final class TreeExecutor {
         TreeResponse.Builder response = TreeResponse.newBuilder();
         int refusal = refusal(request);
         long bytes = 0;
+        List<ExceededLimit> exceededLimits = new ArrayList<>();
         for (int i = 0; i < request.getWritesCount() && bytes < ENOUGH_BYTES; i++) {
             TreeWriteResult.Builder result = TreeWriteResult.newBuilder().setError(refusal);
             if (refusal == 0) {
                 TreeEdit edit = new TreeEdit(stored, keys.revision() + 1, request, isAwaited);
-                make(request.getWrites(i), edit, result);
+                make(request.getWrites(i), edit, result, exceededLimits);
                 bytes += edit.bytes();
             }
             if (isAwaited) {
                 response.addWrites(result.setRevision(keys.revision()));
             }
         }
-        return KvResult.of(keys.revision(), response.build().toByteArray());
+        return KvResult.of(keys.revision(), response.build().toByteArray()).withExceededLimits(exceededLimits);
     }
 
-    private void make(TreeWrite write, TreeEdit edit, TreeWriteResult.Builder result) {
+    private void make(
+            TreeWrite write, TreeEdit edit, TreeWriteResult.Builder result, List<ExceededLimit> exceededLimits) {
         try {
             write.getOpsList().forEach(op -> result.addOps(edit.apply(op)));
-            requireRoom(edit);
         } catch (TreeException e) {
             result.setError(e.reason().code());
+            return;
+        }
+        KvResult refusal = checkLimits(edit);
+        if (refusal != null) {
+            exceededLimits.addAll(refusal.exceededLimits());
+            result.setError(Reason.QUOTA_EXCEEDED.code());
             return;
         }
         keys.beginWrite();
@@ -108,20 +119,19 @@ public final class TreeExecutor {
         return found.modRevision() == request.getAttachment() ? 0 : Reason.SESSION_MOVED.code();
     }
 
-    private void requireRoom(TreeEdit edit) {
-        if (limits.limits().isEmpty()) {
-            return;
-        }
-        limits.begin();
-        edit.changes().forEach((key, value) -> {
-            if (value.orElse(null) instanceof Znode node) {
-                PutRequest put = PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setValue(node.toByteString())
-                        .build();
-                Reason.QUOTA_EXCEEDED.unless(limits.refusal(keys, put).isEmpty());
+    /** Returns the error for an edit that exceeds a limit, or null. */
+    private @Nullable KvResult checkLimits(TreeEdit edit) {
+        limits.begin(edit.grows() ? Exemption.NONE : Exemption.ALL);
+        for (var change : edit.changes().entrySet()) {
+            if (change.getValue().orElse(null) instanceof Znode node) {
+                Optional<KvError> error =
+                        limits.refusal(keys, ByteString.copyFromUtf8(change.getKey()), node.toByteString());
+                if (error.isPresent()) {
+                    return limits.refused(error.get());
+                }
             }
-        });
+        }
+        return null;
     }
 
     /** The write under way has deleted the keys of a lease: the parents of ephemeral nodes among them change with it. */

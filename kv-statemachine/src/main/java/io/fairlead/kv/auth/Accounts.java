@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +23,63 @@ public final class Accounts {
     /** The name of the user that must exist when authentication is enabled, and of the role with all permissions. */
     public static final String ROOT = "root";
 
+    /** Each user's entry has a copy of the permissions of its roles, so the cache could be far larger than the roles. */
+    private static final long MAX_CACHED_BYTES =
+            Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 32);
+
     private final Map<String, User> users = new ConcurrentSkipListMap<>();
     private final Map<String, Role> roles = new ConcurrentSkipListMap<>();
     /** Cached permissions by user. An entry from an older auth revision is recomputed on demand. */
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
 
+    private final AtomicLong cachedBytes = new AtomicLong();
+    private volatile Totals totals = new Totals(0, 0, 0, 0);
     private volatile AuthState state = AuthState.newBuilder().setRevision(1).build();
+
+    /**
+     * The amount of users and roles.
+     *
+     * @param users the number of users
+     * @param roles the number of roles
+     * @param permissions the permissions of all roles plus the roles of all users
+     * @param bytes the serialized size of all users and roles
+     */
+    public record Totals(long users, long roles, long permissions, long bytes) {
+        /** Returns the totals after replacing a user. Null stands for no user. */
+        public Totals replacing(@Nullable User before, @Nullable User after) {
+            return plus(before, -1).plus(after, 1);
+        }
+
+        /** Returns the totals after replacing a role. Null stands for no role. */
+        public Totals replacing(@Nullable Role before, @Nullable Role after) {
+            return plus(before, -1).plus(after, 1);
+        }
+
+        private Totals plus(@Nullable User user, long sign) {
+            return user == null
+                    ? this
+                    : new Totals(
+                            users + sign,
+                            roles,
+                            permissions + sign * user.getRolesCount(),
+                            bytes + sign * user.getSerializedSize());
+        }
+
+        private Totals plus(@Nullable Role role, long sign) {
+            return role == null
+                    ? this
+                    : new Totals(
+                            users,
+                            roles + sign,
+                            permissions + sign * role.getKeyPermissionCount(),
+                            bytes + sign * role.getSerializedSize());
+        }
+    }
+
+    /** Returns the current amount of users and roles. */
+    public Totals totals() {
+        return totals;
+    }
 
     /** Returns whether authentication is enabled. */
     public boolean isEnabled() {
@@ -86,28 +138,36 @@ public final class Accounts {
             return null;
         }
         Rights found = Rights.of(revision, user, roles);
+        if (cachedBytes.addAndGet(found.heapBytes()) > MAX_CACHED_BYTES) {
+            rights.clear();
+            cachedBytes.set(found.heapBytes());
+        }
         rights.put(name, found);
         return found;
     }
 
     /** Adds a user, or replaces the user with the same name. */
     public void put(User user) {
-        users.put(user.getName().toStringUtf8(), user);
+        setTotals(totals.replacing(users.put(user.getName().toStringUtf8(), user), user));
     }
 
     /** Removes a user. */
     public void removeUser(String name) {
-        users.remove(name);
+        setTotals(totals.replacing(users.remove(name), null));
     }
 
     /** Adds a role, or replaces the role with the same name. */
     public void put(Role role) {
-        roles.put(role.getName().toStringUtf8(), role);
+        setTotals(totals.replacing(roles.put(role.getName().toStringUtf8(), role), role));
     }
 
     /** Removes a role. */
     public void removeRole(String name) {
-        roles.remove(name);
+        setTotals(totals.replacing(roles.remove(name), null));
+    }
+
+    private void setTotals(Totals next) {
+        totals = next;
     }
 
     /** Sets the state. A new auth revision makes all earlier changes of users and roles take effect. */

@@ -35,6 +35,13 @@ final class KeyRanges {
         return new KeyRanges(merged);
     }
 
+    /** Estimates the memory that this object retains. */
+    long heapBytes() {
+        return ranges.stream()
+                .mapToLong(range -> 64L + range.from().length + (range.to() == null ? 0 : range.to().length))
+                .sum();
+    }
+
     private static boolean isBefore(byte @Nullable [] end, byte @Nullable [] other) {
         return end != null && Arrays.compareUnsigned(end, other) < 0;
     }

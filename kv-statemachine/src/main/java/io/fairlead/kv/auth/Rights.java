@@ -47,6 +47,11 @@ public final class Rights {
         return new Rights(revision, user, KeyRanges.union(readable), KeyRanges.union(writable));
     }
 
+    /** Estimates the memory that this object retains. */
+    long heapBytes() {
+        return 256 + 2L * user.length() + readable.heapBytes() + writable.heapBytes();
+    }
+
     long revision() {
         return revision;
     }

@@ -23,8 +23,16 @@ public final class Limit {
         REQUESTS("requests per second"),
         /** The number of watchers, counted separately on each member. */
         WATCHES("watches"),
-        /** The number of leases granted to a user. */
-        LEASES("leases");
+        /** The number of leases granted to a user, or in the cluster. */
+        LEASES("leases"),
+        /** The size in bytes of one key and its value, or of one user or role. */
+        ITEM("bytes per item"),
+        /** The number of users. */
+        USERS("users"),
+        /** The number of roles. */
+        ROLES("roles"),
+        /** The number of permissions that are granted to roles, plus the number of roles that are granted to users. */
+        PERMISSIONS("permissions");
 
         private final String title;
 
@@ -32,12 +40,17 @@ public final class Limit {
             this.title = title;
         }
 
-        private String word() {
+        /** Returns the name of this field in the text form of a limit. */
+        public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    private static final List<Kind> OF_PREFIX = List.of(Kind.KEYS, Kind.BYTES, Kind.REQUESTS, Kind.WATCHES);
+    private static final List<Kind> OF_PREFIX = List.of(Kind.KEYS, Kind.BYTES, Kind.REQUESTS, Kind.WATCHES, Kind.ITEM);
+    private static final List<Kind> OF_AUTH = List.of(Kind.USERS, Kind.ROLES, Kind.PERMISSIONS, Kind.BYTES, Kind.ITEM);
+    private static final KeyRange NO_KEYS = KeyRange.between(new byte[0], new byte[0]);
+    private static final String AUTH = "of users and roles";
+    private static final String CLUSTER = "in the cluster";
     private static final List<Kind> OF_USER = List.of(Kind.REQUESTS, Kind.WATCHES, Kind.LEASES);
     /** Longer descriptions are truncated: a prefix can have 1 million bytes, which does not fit in a header. */
     private static final int MAX_LETTERS = 200;
@@ -64,7 +77,29 @@ public final class Limit {
 
     /** Parses the limit of a user. Its key range is empty. */
     static Limit ofUser(String name, String text) {
-        return new Limit("of user " + name, KeyRange.between(new byte[0], new byte[0]), parse(text, OF_USER));
+        return new Limit("of user " + name, NO_KEYS, parse(text, OF_USER));
+    }
+
+    /** Parses the limit of all users and roles. */
+    static Limit ofAuth(String text) {
+        return new Limit(AUTH, NO_KEYS, parse(text, OF_AUTH));
+    }
+
+    /** Parses the limit of the cluster. */
+    static Limit ofCluster(String text) {
+        return new Limit(CLUSTER, NO_KEYS, parse(text, List.of(Kind.LEASES)));
+    }
+
+    /** Returns this limit with the fields that {@code override} has replaced. */
+    Limit overriddenBy(Limit override) {
+        Map<Kind, Long> merged = new EnumMap<>(most);
+        merged.putAll(override.most);
+        return new Limit(whose, range, merged);
+    }
+
+    /** Returns whether releases without {@linkplain DefaultLimit default limits} reject this limit as malformed. */
+    public boolean needsDefaultLimits() {
+        return isOf(Kind.ITEM) || whose.equals(AUTH) || whose.equals(CLUSTER);
     }
 
     private static Map<Kind, Long> parse(String text, List<Kind> possible) {
@@ -88,8 +123,9 @@ public final class Limit {
                 return kind;
             }
         }
+        String shown = word.substring(0, Math.min(word.length(), MAX_LETTERS));
         throw new IllegalArgumentException(
-                "'" + word + "' is not a valid limit for this key; use one of: " + words(possible, ", "));
+                "'" + shown + "' is not a valid limit for this key; use one of: " + words(possible, ", "));
     }
 
     private static String words(List<Kind> kinds, String between) {

@@ -2,29 +2,52 @@ package io.fairlead.kv.limit;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvError;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.KvResult.ExceededLimit;
+import io.fairlead.kv.limit.Limit.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All rate limits and quotas. Each is stored as an ordinary key, {@code @sys/limits/prefix/PREFIX} or
- * {@code @sys/limits/user/NAME}, so any client library can set and watch it, and backups include it.
+ * {@code @sys/limits/user/NAME}, so any client library can set and watch it, and backups include it. A
+ * stored limit can also override a {@link DefaultLimit}.
  *
  * <p><b>Threads:</b> only the applier thread modifies it. Any thread may read.
  */
 public final class Limits {
+    /** The prefix of the server's own keys. Only they have default limits. */
+    public static final ByteString SYSTEM_PREFIX = ByteString.copyFromUtf8("@sys/");
+
+    /** How much a status update may add to an item that is at its size limit. */
+    public static final int STATUS_BYTES = 64 << 10;
+
     private static final byte[] ALL = bytes("@sys/limits/");
     private static final ByteString ALL_BYTES = ByteString.copyFrom(ALL);
     private static final byte[] PREFIX = bytes("@sys/limits/prefix/");
     private static final byte[] USER = bytes("@sys/limits/user/");
+    private static final byte[] AUTH = bytes("@sys/limits/auth");
+    private static final byte[] CLUSTER = bytes("@sys/limits/cluster");
 
     private final ConcurrentNavigableMap<byte[], Limit> limits = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
     /** The lengths of the limited prefixes. Finding the limits of a key takes one lookup per length. */
     private volatile int[] lengths = {};
+
+    private final Map<Integer, Integer> prefixesByLength = new TreeMap<>();
+    private int memberLimits;
+    private volatile boolean hasMemberLimits;
+    private final Map<DefaultLimit, Limit> overridden = new ConcurrentHashMap<>();
+    private final Map<DefaultLimit, Usage> usage = new ConcurrentHashMap<>();
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -63,36 +86,101 @@ public final class Limits {
         if (startsWith(key, USER)) {
             return Limit.ofUser(new String(key, USER.length, key.length - USER.length, StandardCharsets.UTF_8), text);
         }
-        throw new IllegalArgumentException("the key must be " + new String(PREFIX, StandardCharsets.UTF_8)
-                + "PREFIX or " + new String(USER, StandardCharsets.UTF_8) + "NAME");
+        if (Arrays.equals(key, AUTH)) {
+            return Limit.ofAuth(text);
+        }
+        if (Arrays.equals(key, CLUSTER)) {
+            return Limit.ofCluster(text);
+        }
+        throw new IllegalArgumentException("the key must be @sys/limits/prefix/PREFIX, @sys/limits/user/NAME, "
+                + DefaultLimit.AUTH.key() + " or " + DefaultLimit.CLUSTER.key());
     }
 
     /** Sets a limit. Returns the previous limit, or null if there was none. */
     public @Nullable Limit put(byte[] key, Limit limit) {
         Limit before = limits.put(key, limit);
-        if (before == null) {
-            measure();
-        }
+        changed(key, before, limit);
         return before;
     }
 
     /** Removes a limit. Returns the removed limit, or null if there was none. */
     public @Nullable Limit remove(byte[] key) {
         Limit before = limits.remove(key);
-        if (before != null) {
-            measure();
-        }
+        changed(key, before, null);
         return before;
     }
 
-    private void measure() {
-        lengths = limits.subMap(PREFIX, true, KeyRange.ofPrefix(PREFIX).to(), false).keySet().stream()
-                .mapToInt(key -> key.length - PREFIX.length)
-                .distinct()
-                .toArray();
+    private void changed(byte[] key, @Nullable Limit before, @Nullable Limit after) {
+        memberLimits += (isPerMember(after) ? 1 : 0) - (isPerMember(before) ? 1 : 0);
+        hasMemberLimits = memberLimits > 0;
+        if (startsWith(key, PREFIX) && (before == null) != (after == null)) {
+            prefixesByLength.merge(
+                    key.length - PREFIX.length, after == null ? -1 : 1, (a, b) -> a + b == 0 ? null : a + b);
+            if (prefixesByLength.size() != lengths.length) {
+                lengths = prefixesByLength.keySet().stream()
+                        .mapToInt(Integer::intValue)
+                        .toArray();
+            }
+        }
+        DefaultLimit limit = DefaultLimit.overriddenBy(key);
+        if (limit != null) {
+            overridden.compute(
+                    limit, (any, old) -> after == null ? null : limit.builtIn().overriddenBy(after));
+        }
     }
 
-    /** Returns whether no limits are set. */
+    private static boolean isPerMember(@Nullable Limit limit) {
+        return limit != null && (limit.isOf(Kind.REQUESTS) || limit.isOf(Kind.WATCHES));
+    }
+
+    /** Returns whether requests or watches are limited anywhere. Each member enforces these limits by itself. */
+    public boolean hasMemberLimits() {
+        return hasMemberLimits;
+    }
+
+    /** Returns the current values of a default limit: the stored ones, and the built-in ones for the other fields. */
+    public Limit effective(DefaultLimit limit) {
+        return overridden.getOrDefault(limit, limit.builtIn());
+    }
+
+    /** Returns whether a stored limit is the one that overrides a default limit. */
+    public boolean overrides(Limit stored, DefaultLimit limit) {
+        return stored.whose().equals(limit.builtIn().whose());
+    }
+
+    /**
+     * Returns the data below the prefix of a default limit, in constant time and at every feature level. It can be
+     * slightly ahead of what reads see. The keys of {@link DefaultLimit#CLUSTER} are the leases, and the usage of
+     * {@link DefaultLimit#AUTH} is always 0.
+     */
+    public Usage usage(DefaultLimit limit) {
+        return usage.getOrDefault(limit, Usage.NONE);
+    }
+
+    /** Sets the usage of a default limit. */
+    public void setUsage(DefaultLimit limit, Usage now) {
+        usage.put(limit, now);
+    }
+
+    /** Returns the error for a further lease, if the cluster has as many as it may have. */
+    public Optional<KvResult> leaseRefusal() {
+        return usage(DefaultLimit.CLUSTER).keys()
+                        >= effective(DefaultLimit.CLUSTER).most(Kind.LEASES)
+                ? Optional.of(exceeded(DefaultLimit.CLUSTER, Kind.LEASES))
+                : Optional.empty();
+    }
+
+    /** Returns the error for a request that exceeds a default limit. It names the limit and says how to raise it. */
+    public KvResult exceeded(DefaultLimit limit, Kind kind) {
+        String details = effective(limit).exceeded(kind) + " (" + limit.nameOf(kind) + "); to raise the limit, set '"
+                + kind.word() + "=NUMBER' in the key " + limit.key();
+        KvResult failed =
+                KvResult.failed(kind == Kind.ITEM ? KvError.ITEM_TOO_LARGE : KvError.CAPACITY_EXCEEDED, details);
+        return failed.withExceededLimits(
+                List.of(new ExceededLimit(limit.nameOf(kind), failed.error(), failed.errorMessage())));
+    }
+
+    /** Returns whether no limits are stored. */
     public boolean isEmpty() {
         return limits.isEmpty();
     }

@@ -1,5 +1,7 @@
 package io.fairlead.kv.mvcc;
 
+import com.google.protobuf.ByteString;
+
 /**
  * Keeps account of some keys.
  *
@@ -14,7 +16,7 @@ public interface KeyAccount {
      *
      * @param bytesBefore of the value that it had; negative if it was not there
      */
-    void put(byte[] key, byte[] value, long bytesBefore);
+    void put(byte[] key, ByteString value, long bytesBefore);
 
     /** A key was deleted, with a value of so many bytes. */
     void deleted(byte[] key, long bytesBefore);

@@ -139,7 +139,7 @@ public final class MvccWriter implements KeySpace {
         int valueLength = value.size();
         if (account.has(key)) {
             long before = get(key, 0, true, found) ? found.valueLength() : -1;
-            account.put(key, value.toByteArray(), before);
+            account.put(key, value, before);
         }
         long main = revision + 1;
         int sub = changes++;

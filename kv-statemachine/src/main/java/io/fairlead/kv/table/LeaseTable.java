@@ -29,6 +29,7 @@ public final class LeaseTable implements Attachments {
 
     private final LeaseReader committed;
     private final BatchBuffer batch;
+    private final LimitTable limits;
     private final Map<Long, Optional<Lease>> changed = new HashMap<>();
     private final Set<Long> withChangedKeys = new HashSet<>();
     private final Map<String, Long> owned = new HashMap<>();
@@ -38,8 +39,9 @@ public final class LeaseTable implements Attachments {
 
     private byte[] partEnd = NOTHING;
 
-    /** Goes on where the database ends; changes go to {@code batch}. */
-    public LeaseTable(KvDatabase db, BatchBuffer batch) {
+    /** Goes on where the database ends; changes go to {@code batch}, and are counted in {@code limits}. */
+    public LeaseTable(KvDatabase db, BatchBuffer batch, LimitTable limits) {
+        this.limits = limits;
         committed = new LeaseReader(db, null);
         this.batch = batch;
     }
@@ -54,7 +56,18 @@ public final class LeaseTable implements Attachments {
     public void grant(long id, long seconds, String owner) {
         made.add(new LeaseChange(id, seconds));
         put(new Lease(id, seconds, 0, owner));
+        limits.countLease(1);
         owned.computeIfPresent(owner, (any, count) -> count + 1);
+    }
+
+    /** Counts the committed leases by reading all of them. */
+    public long countCommitted() {
+        long[] count = {0};
+        committed.scan(Long.MIN_VALUE, lease -> {
+            count[0]++;
+            return true;
+        });
+        return count[0];
     }
 
     /** How many leases a user has: counted when somebody first asks, and kept up to date from then on. */
@@ -85,6 +98,7 @@ public final class LeaseTable implements Attachments {
             owned.computeIfPresent(ended.owner(), (any, count) -> count - 1);
         }
         made.add(new LeaseChange(id, 0));
+        limits.countLease(-1);
         changed.put(id, Optional.empty());
         batch.delete(Family.LEASE, LeaseRecords.key(id), LeaseRecords.ID_BYTES);
     }

@@ -1,190 +1,255 @@
 package io.fairlead.kv.table;
 
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.Limits;
+import io.fairlead.kv.limit.Usage;
 import io.fairlead.kv.mvcc.KeyAccount;
 import io.fairlead.kv.mvcc.KeySpace;
 import io.fairlead.kv.mvcc.StoredVersion;
-import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.rocks.BatchBuffer;
+import io.fairlead.kv.rocks.KvDatabase;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The limits that stand among the keys, and how much there is below the prefixes that have one. That is counted when a
- * command first needs to know it, in a walk over all of them, and kept up to date from then on: on disk is nothing of it.
+ * Checks writes against the default and the stored limits. The usage of a default limit is always known. That of
+ * another prefix is counted when a command first needs it, and kept up to date in memory from then on.
  *
  * <p><b>Threads:</b> the applier.
  */
 public final class LimitTable implements KeyAccount {
     private final Limits limits = new Limits();
-    private final Map<Limit, Usage> usages = new HashMap<>();
-    private final Set<Usage> growing = new HashSet<>();
-    private String wrong = "";
+    private final FeatureLevelTable featureLevel;
+    private final UsageTable defaultUsage;
+    private final Map<Limit, Usage> storedUsage = new HashMap<>();
+    /** What the puts that were checked since {@link #begin} would add. */
+    private final Map<Limit, Usage> growth = new HashMap<>();
 
-    /** What is below a prefix, and what the command would add that is looked at now. */
-    private static final class Usage {
-        private long keys;
-        private long bytes;
-        private long newKeys;
-        private long newBytes;
+    private Exemption exemption = Exemption.NONE;
+    private KvResult refusal = KvResult.failed(KvError.LIMIT_EXCEEDED);
+
+    /** How far the default limits yield to a write. */
+    public enum Exemption {
+        /** They apply. */
+        NONE,
+        /** The server records the status of an item: only its size is checked, with {@link Limits#STATUS_BYTES} to spare. */
+        STATUS,
+        /** The write removes an item or does not enlarge its contents: they do not apply. */
+        ALL
     }
 
-    /** Reads the limits that there are. */
-    public void load(KeySpace keys) {
+    /** Creates an empty table, which must be {@linkplain #load loaded}; changes go to {@code batch}. */
+    public LimitTable(KvDatabase db, BatchBuffer batch, FeatureLevelTable featureLevel) {
+        this.featureLevel = featureLevel;
+        defaultUsage = new UsageTable(db, batch, limits);
+    }
+
+    /** Reads the stored limits and the usage of the default limits. */
+    public void load(KeySpace keys, LongSupplier countLeases) {
         keys.scan(Limits.keys(), 0, true, version -> {
             set(version.key(), version.value());
             return true;
         });
+        defaultUsage.load(limit -> limit == DefaultLimit.CLUSTER
+                ? new Usage(countLeases.getAsLong(), 0)
+                : count(keys, limit.builtIn(), limit == DefaultLimit.STORED_LIMITS));
     }
 
-    /** What is none was there before there were limits. */
+    /** Adds what has changed to the batch that is about to be committed. */
+    public void write() {
+        defaultUsage.write(featureLevel.current().number());
+    }
+
+    /** A malformed value was written before there were limits, and is ignored. */
     private void set(byte[] key, byte[] value) {
-        Limit before;
         try {
-            before = limits.put(key, Limits.parse(key, value));
+            storedUsage.remove(limits.put(key, Limits.parse(key, value)));
         } catch (IllegalArgumentException e) {
-            before = limits.remove(key);
-        }
-        if (before != null) {
-            usages.remove(before);
+            storedUsage.remove(limits.remove(key));
         }
     }
 
-    /** What there is now, for all threads. */
+    /** The current limits, for all threads. */
     public Limits limits() {
         return limits;
     }
 
-    /** Begins to look at what a command would add. */
-    public void begin() {
-        growing.forEach(usage -> {
-            usage.newKeys = 0;
-            usage.newBytes = 0;
-        });
-        growing.clear();
+    /** Whether the default limits apply. Members of an earlier release would accept what they refuse. */
+    public boolean hasDefaults() {
+        return featureLevel.current().number() >= FeatureLevel.DEFAULT_LIMITS;
+    }
+
+    /** Begins to check the puts of one write. */
+    public void begin(Exemption granted) {
+        exemption = granted;
+        growth.clear();
     }
 
     /**
-     * Why a key may not be set, if so; {@link #refused} says more. What a transaction deletes makes no room for what it
-     * sets.
+     * Why a key may not be set, if so; {@link #refused} has the details. What a transaction deletes makes no room for
+     * what it sets.
      *
-     * @param keys what is there before the command
+     * @param keys the state before the command
      */
-    public Optional<KvError> refusal(KeySpace keys, PutRequest put) {
-        if (Limits.isLimit(put.getKey())) {
-            return malformed(put.getKey().toByteArray(), put.getValue().toByteArray());
-        }
-        return limits.isEmpty()
-                ? Optional.empty()
-                : refusal(keys, put.getKey().toByteArray(), put.getValue().size());
-    }
-
-    private Optional<KvError> refusal(KeySpace keys, byte[] key, int valueBytes) {
-        List<Limit> around = limits.around(KeyRange.of(key));
-        if (around.isEmpty()) {
+    public Optional<KvError> refusal(KeySpace keys, ByteString key, ByteString value) {
+        if (limits.isEmpty() && !key.startsWith(Limits.SYSTEM_PREFIX)) {
             return Optional.empty();
         }
-        long before = bytes(keys, key);
-        for (Limit limit : around) {
-            if (limit.isOf(Kind.KEYS) || limit.isOf(Kind.BYTES)) {
-                Usage usage = usages.computeIfAbsent(limit, any -> count(keys, limit));
-                growing.add(usage);
-                usage.newKeys += before < 0 ? 1 : 0;
-                usage.newBytes += valueBytes - Math.max(before, 0) + (before < 0 ? key.length : 0);
-                if (before < 0 && usage.keys + usage.newKeys > limit.most(Kind.KEYS)) {
-                    return exceeded(limit.exceeded(Kind.KEYS));
-                }
-                if (valueBytes > before && usage.bytes + usage.newBytes > limit.most(Kind.BYTES)) {
-                    return exceeded(limit.exceeded(Kind.BYTES));
+        KvResult found = check(keys, key.toByteArray(), value);
+        if (found == null) {
+            return Optional.empty();
+        }
+        refusal = found;
+        return Optional.of(found.error());
+    }
+
+    /** The result of a command that was refused with {@code error}. */
+    public KvResult refused(KvError error) {
+        return error == refusal.error() ? refusal : KvResult.failed(error);
+    }
+
+    private @Nullable KvResult check(KeySpace keys, byte[] key, ByteString value) {
+        long size = (long) key.length + value.size();
+        DefaultLimit covering = hasDefaults() ? DefaultLimit.covering(key) : null;
+        if (Limits.isLimit(key)) {
+            KvResult malformed = malformed(key, value);
+            // The few keys that raise a default limit can always be written.
+            if (malformed != null || DefaultLimit.overriddenBy(key) != null) {
+                return malformed;
+            }
+        }
+        List<Limit> stored = limits.around(KeyRange.of(key));
+        if (covering == null && stored.isEmpty()) {
+            return null;
+        }
+        StoredVersion version = new StoredVersion();
+        long before = keys.get(key, 0, true, version) ? (long) key.length + version.valueLength() : 0;
+        if (covering != null) {
+            Kind exceeded = exceededDefault(covering, before, size);
+            if (exceeded != null) {
+                return limits.exceeded(covering, exceeded);
+            }
+        }
+        for (Limit limit : stored) {
+            if (covering == null || !limits.overrides(limit, covering)) {
+                Kind exceeded = exceededStored(keys, limit, before, size);
+                if (exceeded != null) {
+                    KvError error = exceeded == Kind.ITEM ? KvError.ITEM_TOO_LARGE : KvError.LIMIT_EXCEEDED;
+                    return KvResult.failed(error, limit.exceeded(exceeded));
                 }
             }
         }
-        return Optional.empty();
+        return null;
     }
 
-    private Optional<KvError> malformed(byte[] key, byte[] value) {
+    private @Nullable Kind exceededDefault(DefaultLimit covering, long before, long size) {
+        Limit limit = limits.effective(covering);
+        return switch (exemption) {
+            case NONE ->
+                size > Math.max(before, limit.most(Kind.ITEM))
+                        ? Kind.ITEM
+                        : exceededTotal(limit, limits.usage(covering), before, size);
+            case STATUS -> size - Limits.STATUS_BYTES > Math.max(before, limit.most(Kind.ITEM)) ? Kind.ITEM : null;
+            case ALL -> null;
+        };
+    }
+
+    private @Nullable Kind exceededStored(KeySpace keys, Limit limit, long before, long size) {
+        if (hasDefaults() && exemption == Exemption.NONE && size > Math.max(before, limit.most(Kind.ITEM))) {
+            return Kind.ITEM;
+        }
+        return limit.isOf(Kind.KEYS) || limit.isOf(Kind.BYTES)
+                ? exceededTotal(
+                        limit, storedUsage.computeIfAbsent(limit, any -> count(keys, limit, false)), before, size)
+                : null;
+    }
+
+    /** {@code before} and {@code size} include the key; {@code before} is 0 if it does not exist. */
+    private @Nullable Kind exceededTotal(Limit limit, Usage usage, long before, long size) {
+        Usage added = growth.getOrDefault(limit, Usage.NONE).plus(before == 0 ? 1 : 0, size - before);
+        growth.put(limit, added);
+        if (before == 0 && usage.keys() + added.keys() > limit.most(Kind.KEYS)) {
+            return Kind.KEYS;
+        }
+        return size > before && usage.bytes() + added.bytes() > limit.most(Kind.BYTES) ? Kind.BYTES : null;
+    }
+
+    private @Nullable KvResult malformed(byte[] key, ByteString value) {
         try {
-            Limits.parse(key, value);
-            return Optional.empty();
+            return Limits.parse(key, value.toByteArray()).needsDefaultLimits() && !hasDefaults()
+                    ? KvResult.failed(KvError.MALFORMED_LIMIT, "this limit needs feature level 2; upgrade all members")
+                    : null;
         } catch (IllegalArgumentException e) {
-            wrong = String.valueOf(e.getMessage());
-            return Optional.of(KvError.MALFORMED_LIMIT);
+            return KvResult.failed(KvError.MALFORMED_LIMIT, String.valueOf(e.getMessage()));
         }
     }
 
-    private Optional<KvError> exceeded(String limit) {
-        wrong = limit;
-        return Optional.of(KvError.LIMIT_EXCEEDED);
-    }
-
-    /** The answer to a command that was refused. */
-    public KvResult refused(KvError error) {
-        return error == KvError.LIMIT_EXCEEDED || error == KvError.MALFORMED_LIMIT
-                ? KvResult.failed(error, wrong)
-                : KvResult.failed(error);
-    }
-
-    private static long bytes(KeySpace keys, byte[] key) {
-        StoredVersion version = new StoredVersion();
-        return keys.get(key, 0, true, version) ? version.valueLength() : -1;
-    }
-
-    private static Usage count(KeySpace keys, Limit limit) {
-        Usage usage = new Usage();
-        keys.scan(limit.range(), 0, limit.isOf(Kind.BYTES), version -> {
+    private static Usage count(KeySpace keys, Limit limit, boolean includesLimits) {
+        long[] sums = new long[2];
+        // The bytes of a default limit are needed even if they are not limited now.
+        boolean withValues =
+                limit.isOf(Kind.BYTES) || DefaultLimit.covering(limit.range().from()) != null;
+        keys.scan(limit.range(), 0, withValues, version -> {
             byte[] key = version.key();
-            if (!Limits.isLimit(key)) {
-                usage.keys++;
-                usage.bytes += key.length + version.valueLength();
+            if (includesLimits || !Limits.isLimit(key)) {
+                sums[0]++;
+                sums[1] += key.length + version.valueLength();
             }
             return true;
         });
-        return usage;
+        return new Usage(sums[0], sums[1]);
+    }
+
+    /** Counts a lease that was granted (1) or has ended (-1). */
+    public void countLease(int change) {
+        defaultUsage.add(DefaultLimit.CLUSTER, change, 0);
     }
 
     @Override
     public boolean has(byte[] key) {
-        return Limits.isLimit(key)
-                || (!usages.isEmpty() && !limits.around(KeyRange.of(key)).isEmpty());
+        return DefaultLimit.covering(key) != null
+                || (!storedUsage.isEmpty() && !limits.around(KeyRange.of(key)).isEmpty());
     }
 
     @Override
-    public void put(byte[] key, byte[] value, long bytesBefore) {
+    public void put(byte[] key, ByteString value, long bytesBefore) {
         if (Limits.isLimit(key)) {
-            set(key, value);
-        } else if (bytesBefore < 0) {
-            add(key, 1, key.length + value.length);
+            set(key, value.toByteArray());
+        }
+        if (bytesBefore < 0) {
+            add(key, 1, (long) key.length + value.size());
         } else {
-            add(key, 0, value.length - bytesBefore);
+            add(key, 0, value.size() - bytesBefore);
         }
     }
 
     @Override
     public void deleted(byte[] key, long bytesBefore) {
         if (Limits.isLimit(key)) {
-            Limit before = limits.remove(key);
-            if (before != null) {
-                usages.remove(before);
-            }
-        } else {
-            add(key, -1, -bytesBefore - key.length);
+            storedUsage.remove(limits.remove(key));
         }
+        add(key, -1, -bytesBefore - key.length);
     }
 
     private void add(byte[] key, int keys, long bytes) {
-        for (Limit limit : limits.around(KeyRange.of(key))) {
-            Usage usage = usages.get(limit);
-            if (usage != null) {
-                usage.keys += keys;
-                usage.bytes += bytes;
+        DefaultLimit covering = DefaultLimit.covering(key);
+        if (covering != null) {
+            defaultUsage.add(covering, keys, bytes);
+        }
+        if (!storedUsage.isEmpty()) {
+            for (Limit limit : limits.around(KeyRange.of(key))) {
+                storedUsage.computeIfPresent(limit, (any, usage) -> usage.plus(keys, bytes));
             }
         }
     }

@@ -40,6 +40,7 @@ public final class TreeEdit {
     private final boolean hasResults;
     private long readBytes;
     private long writtenBytes;
+    private boolean grows;
 
     /** The keys as they were before. */
     public interface Stored {
@@ -63,6 +64,11 @@ public final class TreeEdit {
     /** The keys that are different now, in the order in which they became so; empty for one that is gone. */
     public Map<String, Optional<MessageLite>> changes() {
         return changes;
+    }
+
+    /** Whether it adds a node, or enlarges the data or the ACL of one. Longer version numbers do not count. */
+    public boolean grows() {
+        return grows;
     }
 
     /** How much it has read and written. */
@@ -109,6 +115,7 @@ public final class TreeEdit {
                 .setMtime(request.getTimeMillis())
                 .build();
         count(above, siblings.toBuilder().setCreated(siblings.getCreated() + 1).setPresent(siblings.getPresent() + 1));
+        grows = true;
         return write(path, node, true);
     }
 
@@ -147,6 +154,7 @@ public final class TreeEdit {
         node.clearData().setVersion(node.getVersion() + 1).setMzxid(zxid).setMtime(request.getTimeMillis());
         if (op.getNode().hasData()) {
             node.setData(op.getNode().getData());
+            grows |= node.getData().size() > old.getData().size();
         }
         return write(op.getPath(), node.build(), false);
     }
@@ -157,7 +165,12 @@ public final class TreeEdit {
         Reason.BAD_VERSION.unless(op.getVersion() == -1 || op.getVersion() == old.getAversion());
         Znode.Builder node = skipLostVersions(old);
         node.clearAcl().addAllAcl(acl).setAversion(node.getAversion() + 1);
+        grows |= sizeOf(acl) > sizeOf(old.getAclList());
         return write(op.getPath(), node.build(), false);
+    }
+
+    private static int sizeOf(List<ZnodeAcl> acl) {
+        return Znode.newBuilder().addAllAcl(acl).build().getSerializedSize();
     }
 
     /**

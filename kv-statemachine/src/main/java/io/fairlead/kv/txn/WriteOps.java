@@ -44,7 +44,7 @@ public final class WriteOps {
     }
 
     private Optional<KvError> checkLimits(PutRequest put) {
-        return put.getIgnoreValue() ? Optional.empty() : limits.refusal(writer, put);
+        return put.getIgnoreValue() ? Optional.empty() : limits.refusal(writer, put.getKey(), put.getValue());
     }
 
     private Optional<KvError> checkLease(PutRequest put) {

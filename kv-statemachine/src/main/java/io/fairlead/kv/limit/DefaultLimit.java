@@ -1,0 +1,90 @@
+package io.fairlead.kv.limit;
+
+import io.fairlead.kv.limit.Limit.Kind;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The built-in limits of data that members keep in memory or read as a whole. They apply from feature level 2, and a
+ * limit that is stored at {@link #key} overrides them field by field. All members must agree on these values, so
+ * changing one needs a new feature level. No prefix contains another.
+ */
+public enum DefaultLimit {
+    /** Registered service instances. */
+    INSTANCES("prefix/@sys/registry/instances/", "item=128KiB keys=2000000 bytes=1GiB"),
+    /** Operator overrides that are retained for deregistered instances. */
+    INSTANCE_OVERRIDES("prefix/@sys/registry/overrides/", "item=128KiB keys=2000000 bytes=256MiB"),
+    /** The connection counts that instances report. */
+    INSTANCE_LOADS("prefix/@sys/registry/loads/", "item=64KiB keys=2000000 bytes=256MiB"),
+    /** ZooKeeper nodes. One may have the 1 MiB of a ZooKeeper request, plus its ACL. */
+    ZNODES("prefix/@sys/zookeeper/tree", "item=1152KiB keys=2000000 bytes=512MiB"),
+    /** The child counts of ZooKeeper nodes. Only direct writes are checked; otherwise the nodes bound them. */
+    ZNODE_CHILD_COUNTS("prefix/@sys/zookeeper/children", "item=64KiB keys=2000000 bytes=128MiB"),
+    /** ZooKeeper sessions. */
+    ZOOKEEPER_SESSIONS("prefix/@sys/zookeeper/sessions/", "item=1KiB keys=500000 bytes=64MiB"),
+    /** Consul sessions. */
+    CONSUL_SESSIONS("prefix/@sys/consul/sessions/", "item=64KiB keys=200000 bytes=64MiB"),
+    /** The names and descriptions of Nacos namespaces. */
+    NACOS_NAMESPACES("prefix/@sys/nacos/namespaces/", "item=16KiB keys=10000 bytes=4MiB"),
+    /** The metadata of Nacos services. */
+    NACOS_SERVICES("prefix/@sys/nacos/services/", "item=128KiB keys=200000 bytes=64MiB"),
+    /** Config documents and their versions. Their contents stay on disk, where the store's quota bounds them. */
+    CONFIG_RECORDS("prefix/@sys/config/", "keys=5000000"),
+    /** The stored limits themselves. */
+    STORED_LIMITS("prefix/@sys/limits/", "item=4KiB keys=50000 bytes=4MiB"),
+    /** Users and roles. An item is one user or one role with its permissions. */
+    AUTH("auth", "item=1MiB users=50000 roles=50000 permissions=200000 bytes=16MiB"),
+    /** Leases, whose expiry times the leader keeps in memory. */
+    CLUSTER("cluster", "leases=4000000");
+
+    private static final DefaultLimit[] ALL = values();
+
+    private final String key;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Limit is immutable, but not annotated.
+    private final Limit builtIn;
+
+    DefaultLimit(String name, String text) {
+        this.key = "@sys/limits/" + name;
+        this.builtIn = Limits.parse(key.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the limit whose prefix a key has, or null if there is none. */
+    public static @Nullable DefaultLimit covering(byte[] key) {
+        if (key.length > 0 && key[0] == '@') {
+            for (DefaultLimit limit : ALL) {
+                if (limit.builtIn().range().contains(key)) {
+                    return limit;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the limit that a stored limit with this key overrides, or null if there is none. */
+    public static @Nullable DefaultLimit overriddenBy(byte[] key) {
+        String name = new String(key, StandardCharsets.ISO_8859_1);
+        for (DefaultLimit limit : ALL) {
+            if (limit.key.equals(name)) {
+                return limit;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the key at which this limit is raised or lowered. */
+    public String key() {
+        return key;
+    }
+
+    /** Returns the values that apply unless they are overridden. */
+    public Limit builtIn() {
+        return builtIn;
+    }
+
+    /** Returns the name of one field in error messages and metrics, such as {@code instances_keys}. */
+    public String nameOf(Kind kind) {
+        return name().toLowerCase(Locale.ROOT) + "_" + kind.word();
+    }
+}

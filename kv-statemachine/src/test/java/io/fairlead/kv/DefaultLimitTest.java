@@ -1,0 +1,285 @@
+package io.fairlead.kv;
+
+import static io.fairlead.kv.TestStore.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.MessageLite;
+import io.fairlead.kv.KvCommand.Kind;
+import io.fairlead.kv.KvResult.ExceededLimit;
+import io.fairlead.kv.limit.DefaultLimit;
+import io.fairlead.kv.limit.Usage;
+import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.AuthRoleAddRequest;
+import io.fairlead.kv.proto.AuthRoleDeleteRequest;
+import io.fairlead.kv.proto.AuthRoleGrantPermissionRequest;
+import io.fairlead.kv.proto.AuthUserAddRequest;
+import io.fairlead.kv.proto.ChangeAuthRequest;
+import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseRevokeRequest;
+import io.fairlead.kv.proto.Permission;
+import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TreeWrite;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.proto.ZnodeAcl;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The built-in limits of data that members keep in memory. */
+class DefaultLimitTest {
+    private static final String INSTANCE = "@sys/registry/instances/";
+    private static final String OK = "ok";
+
+    @TempDir
+    Path directory;
+
+    private TestStore store;
+
+    @BeforeEach
+    void open() {
+        store = new TestStore(directory.resolve("kv"));
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private void raiseLevel() {
+        store.apply(
+                Kind.RAISE_FEATURE_LEVEL,
+                RaiseFeatureLevelRequest.newBuilder()
+                        .setLevel(FeatureLevel.DEFAULT_LIMITS)
+                        .build());
+    }
+
+    /** Returns the name of the limit that was exceeded, another error, or {@link #OK}. */
+    private static String outcome(KvResult result) {
+        return result.exceededLimits().stream()
+                .map(ExceededLimit::name)
+                .findFirst()
+                .orElseGet(() -> result.isError() ? result.errorMessage() : OK);
+    }
+
+    private String apply(Kind kind, MessageLite.Builder request) {
+        return outcome(store.apply(kind, request.build()));
+    }
+
+    private static PutRequest.Builder instance(String id, int valueBytes) {
+        return PutRequest.newBuilder().setKey(bytes(INSTANCE + id)).setValue(bytes("x".repeat(valueBytes)));
+    }
+
+    private String put(String id, int valueBytes) {
+        return apply(Kind.PUT, instance(id, valueBytes));
+    }
+
+    private String set(String key, String text) {
+        return apply(Kind.PUT, PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(text)));
+    }
+
+    private static TxnRequest.Builder txn(PutRequest.Builder... puts) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (PutRequest.Builder put : puts) {
+            txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
+        }
+        return txn;
+    }
+
+    private static LeaseGrantRequest.Builder lease(long id) {
+        return LeaseGrantRequest.newBuilder().setID(id).setTTL(60);
+    }
+
+    @Test
+    void a_large_item_is_refused_until_its_limit_is_raised_and_other_fields_keep_their_defaults() {
+        raiseLevel();
+        KvResult refused = store.apply(Kind.PUT, instance("a", 128 << 10).build());
+        assertThat(refused.error()).isEqualTo(KvError.ITEM_TOO_LARGE);
+        assertThat(refused.errorMessage())
+                .isEqualTo("etcdserver: limit exceeded: 131072 bytes per item below @sys/registry/instances/"
+                        + " (instances_item); to raise the limit, set 'item=NUMBER' in the key"
+                        + " @sys/limits/prefix/@sys/registry/instances/");
+
+        set(DefaultLimit.INSTANCES.key(), "keys=2");
+        assertThat(put("a", 128 << 10)).isEqualTo("instances_item");
+        set(DefaultLimit.INSTANCES.key(), "keys=2 item=1MiB");
+        assertThat(put("a", 128 << 10)).isEqualTo(OK);
+        assertThat(apply(Kind.TXN, txn(instance("b", 1), instance("c", 1)))).isEqualTo("instances_keys");
+        assertThat(store.get(INSTANCE + "b").getCount()).isZero();
+
+        store.delete(DeleteRangeRequest.newBuilder().setKey(bytes(DefaultLimit.INSTANCES.key())));
+        assertThat(apply(Kind.TXN, txn(instance("b", 1), instance("c", 1)))).isEqualTo(OK);
+        assertThat(put("d", 128 << 10)).isEqualTo("instances_item");
+    }
+
+    @Test
+    void below_level_2_only_proposals_are_checked_and_the_stored_data_can_later_change_but_not_grow() {
+        assertThat(store.store()
+                        .checkProposal(txn(instance("a", 300_000)).build())
+                        .map(DefaultLimitTest::outcome))
+                .contains("instances_item");
+        assertThat(put("a", 300_000)).isEqualTo(OK);
+        assertThat(store.store().checkProposal(instance("a", 300_100).build())).isEmpty();
+        assertThat(set(DefaultLimit.INSTANCES.key(), "item=1MiB")).contains("malformed limit");
+        assertThat(set(DefaultLimit.CLUSTER.key(), "leases=1")).contains("malformed limit");
+
+        raiseLevel();
+        set(DefaultLimit.INSTANCES.key(), "keys=0 bytes=0");
+        assertThat(put("a", 300_001)).isEqualTo("instances_item");
+        assertThat(put("a", 300_000)).isEqualTo(OK);
+        assertThat(put("a", 10)).isEqualTo(OK);
+        assertThat(put("a", 11)).isEqualTo("instances_bytes");
+    }
+
+    @Test
+    void status_updates_and_removals_pass_a_reached_limit() {
+        raiseLevel();
+        put("a", 100);
+        set(DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
+        set(DefaultLimit.CLUSTER.key(), "leases=0");
+
+        AtomicWriteRequest.Builder status = AtomicWriteRequest.newBuilder().setTxn(txn(instance("a", 5000)));
+        assertThat(apply(Kind.ATOMIC_WRITE, status)).isEqualTo("instances_item");
+        assertThat(apply(Kind.ATOMIC_WRITE, status.setIgnoresQuota(true).addGrants(lease(1))))
+                .isEqualTo(OK);
+        assertThat(apply(Kind.ATOMIC_WRITE, status.clearGrants().setTxn(txn(instance("a", 100_000)))))
+                .isEqualTo("instances_item");
+
+        AtomicWriteRequest.Builder removal = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
+        removal.addRemovalsBuilder().setKey(bytes(INSTANCE + "a")).setLastValue(bytes("x".repeat(6000)));
+        assertThat(apply(Kind.ATOMIC_WRITE, removal)).isEqualTo(OK);
+        assertThat(store.store().limits().usage(DefaultLimit.INSTANCES)).isEqualTo(new Usage(0, 0));
+    }
+
+    private String tree(TreeOp.Type type, String path, int dataBytes) {
+        Znode.Builder node = Znode.newBuilder()
+                .setData(bytes("x".repeat(dataBytes)))
+                .addAcl(ZnodeAcl.newBuilder().setScheme("world").setId("anyone").setPermissions(31));
+        TreeOp.Builder op =
+                TreeOp.newBuilder().setType(type).setPath(path).setVersion(-1).setNode(node);
+        return apply(
+                Kind.TREE,
+                TreeRequest.newBuilder().addWrites(TreeWrite.newBuilder().addOps(op)));
+    }
+
+    @Test
+    void a_full_tree_refuses_growth_but_accepts_data_of_the_same_size_and_deletions() {
+        raiseLevel();
+        assertThat(tree(TreeOp.Type.CREATE, "/a", 1_048_575)).isEqualTo(OK);
+        set(DefaultLimit.ZNODES.key(), "bytes=1000");
+
+        assertThat(tree(TreeOp.Type.CREATE, "/b", 1)).isEqualTo("znodes_bytes");
+        assertThat(tree(TreeOp.Type.SET_DATA, "/a", 1_048_576)).isEqualTo("znodes_bytes");
+        assertThat(tree(TreeOp.Type.SET_DATA, "/a", 1_048_575)).isEqualTo(OK);
+        assertThat(tree(TreeOp.Type.DELETE, "/a", 0)).isEqualTo(OK);
+        assertThat(tree(TreeOp.Type.CREATE, "/b", 1)).isEqualTo(OK);
+    }
+
+    @Test
+    void stored_limits_are_limited_but_a_default_can_always_be_raised() {
+        raiseLevel();
+        set(DefaultLimit.STORED_LIMITS.key(), "keys=1");
+        assertThat(set("@sys/limits/user/ann", "leases=1")).isEqualTo("stored_limits_keys");
+        assertThat(set(DefaultLimit.INSTANCES.key(), "item=1MiB")).isEqualTo(OK);
+        assertThat(store.store().limits().hasMemberLimits()).isFalse();
+    }
+
+    private String grant(String role, String key) {
+        return apply(
+                Kind.AUTH,
+                ChangeAuthRequest.newBuilder()
+                        .setGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                                .setName(role)
+                                .setPerm(Permission.newBuilder().setKey(bytes(key)))));
+    }
+
+    private String addRole(String name) {
+        return apply(
+                Kind.AUTH,
+                ChangeAuthRequest.newBuilder()
+                        .setAddRole(AuthRoleAddRequest.newBuilder().setName(name)));
+    }
+
+    @Test
+    void users_roles_permissions_and_leases_are_limited() {
+        raiseLevel();
+        set(DefaultLimit.AUTH.key(), "users=0 roles=1 permissions=1");
+        set(DefaultLimit.CLUSTER.key(), "leases=1");
+        assertThat(apply(
+                        Kind.AUTH,
+                        ChangeAuthRequest.newBuilder()
+                                .setAddUser(AuthUserAddRequest.newBuilder().setName("ann"))))
+                .isEqualTo("auth_users");
+        assertThat(addRole("a")).isEqualTo(OK);
+        assertThat(grant("a", "k".repeat(1 << 20))).isEqualTo("auth_item");
+        assertThat(grant("a", "k")).isEqualTo(OK);
+        assertThat(apply(Kind.LEASE_GRANT, lease(1))).isEqualTo(OK);
+
+        store.reopen();
+        assertThat(addRole("b")).isEqualTo("auth_roles");
+        assertThat(grant("a", "l")).isEqualTo("auth_permissions");
+        assertThat(apply(Kind.LEASE_GRANT, lease(2))).isEqualTo("cluster_leases");
+
+        apply(
+                Kind.AUTH,
+                ChangeAuthRequest.newBuilder()
+                        .setDeleteRole(AuthRoleDeleteRequest.newBuilder().setRole("a")));
+        apply(Kind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(1));
+        assertThat(addRole("b")).isEqualTo(OK);
+        assertThat(grant("b", "l")).isEqualTo(OK);
+        assertThat(apply(Kind.LEASE_GRANT, lease(2))).isEqualTo(OK);
+    }
+
+    @Test
+    void usage_matches_the_data_across_the_upgrade_restarts_crashes_and_snapshots() throws IOException {
+        Random random = new Random(7);
+        for (int i = 1; i <= 400; i++) {
+            String id = Integer.toString(random.nextInt(30));
+            long lease = 1L + random.nextInt(5);
+            switch (random.nextInt(7)) {
+                case 0 ->
+                    store.delete(DeleteRangeRequest.newBuilder()
+                            .setKey(bytes(INSTANCE + id))
+                            .setRangeEnd(bytes(INSTANCE + id + "5")));
+                case 1 -> apply(Kind.LEASE_GRANT, lease(lease));
+                case 2 ->
+                    apply(Kind.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(lease));
+                case 3 -> apply(Kind.PUT, instance(id, 10).setLease(lease));
+                case 4 ->
+                    apply(
+                            Kind.ATOMIC_WRITE,
+                            AtomicWriteRequest.newBuilder()
+                                    .addGrants(lease(lease))
+                                    .setTxn(txn(instance(id, random.nextInt(2) << 18))));
+                default -> put(id, random.nextInt(3000));
+            }
+            switch (i) {
+                case 50, 200 -> store.reopen();
+                case 100 -> raiseLevel();
+                case 250 -> store.crash();
+                case 300 -> store.restore(store.snapshot(), store.index());
+                default -> {}
+            }
+            var all = store.range(
+                    RangeRequest.newBuilder().setKey(bytes(INSTANCE)).setRangeEnd(bytes(INSTANCE + "~")));
+            long size = all.getKvsList().stream()
+                    .mapToLong(kv -> kv.getKey().size() + kv.getValue().size())
+                    .sum();
+            long[] leases = {0};
+            store.store().leases(Long.MIN_VALUE, any -> ++leases[0] > 0);
+            assertThat(store.store().limits().usage(DefaultLimit.INSTANCES)).isEqualTo(new Usage(all.getCount(), size));
+            assertThat(store.store().limits().usage(DefaultLimit.CLUSTER).keys())
+                    .isEqualTo(leases[0]);
+        }
+    }
+}
