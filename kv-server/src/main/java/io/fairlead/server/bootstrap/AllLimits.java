@@ -19,13 +19,15 @@ final class AllLimits {
     static final List<LimitGroup> GROUPS = Stream.of(
                     Stream.of(
                             StoreLimits.GROUP,
+                            StoreLimits.REPLICATED,
+                            StoreLimits.CLUSTER,
                             AuthLimits.GROUP,
                             EtcdLimits.GROUP,
                             GrpcLimits.GROUP,
                             RegistryLimits.GROUP,
                             ConfigLimits.GROUP),
                     AdapterModules.ALL.stream().flatMap(module -> module.limits().stream()),
-                    Stream.of(TransportLimits.GROUP, MemoryLimits.GROUP, LogLimits.GROUP))
+                    Stream.of(TransportLimits.GROUP, StoreLimits.QUEUES, MemoryLimits.GROUP, LogLimits.GROUP))
             .flatMap(groups -> groups)
             .toList();
 

@@ -81,7 +81,10 @@ public final class AtomicWrites {
                 .setValue(removal.getLastValue())
                 .setIgnoreLease(true));
         return replica.write(caller, KvCommand.Kind.TXN, lastValueTxn.build()).thenCompose(result -> {
-            if (result.isError() && (result.error() == KvError.NO_SPACE || result.error() == KvError.LIMIT_EXCEEDED)) {
+            if (result.isError()
+                    && (result.error() == KvError.NO_SPACE
+                            || result.error() == KvError.LIMIT_EXCEEDED
+                            || !result.exceededLimits().isEmpty())) {
                 return thenRevoke(replica, write, StoreOps.transact(replica, caller, removalTxn));
             }
             TxnResponse response = response(result);

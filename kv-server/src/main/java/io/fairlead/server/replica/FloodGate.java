@@ -19,7 +19,7 @@ public final class FloodGate {
     /** A connection with more outstanding writes than this is throttled. */
     static final int BURST_THRESHOLD = 16;
 
-    static final int MAX_WAITING = 8192;
+    static final int MAX_WAITING = StoreLimits.THROTTLED_WRITES.maxInt();
 
     private final LongSupplier nanoTime;
     private final AdaptiveWriteWindow window;
@@ -66,6 +66,7 @@ public final class FloodGate {
         }
         synchronized (this) {
             if (waiting == MAX_WAITING) {
+                StoreLimits.THROTTLED_WRITES.count();
                 lane.outstanding.decrementAndGet();
                 return false;
             }

@@ -29,7 +29,7 @@ public final class OptimisticUpdate {
             if (result.isPresent()) {
                 return CompletableFuture.completedFuture(result.get());
             }
-            return number < MAX_ATTEMPTS
+            return !StoreLimits.UPDATE_ATTEMPTS.isExceededBy(number + 1L)
                     ? run(what, attempt, number + 1)
                     : CompletableFuture.failedFuture(new ReplicaException(
                             ReplicaException.Reason.OVERLOADED,

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The thread pool for long reads, which keeps them off the apply thread and the event loops. */
 final class ReadExecutor implements Executor, AutoCloseable {
-    private static final int MAX_QUEUED = 10_000;
+    private static final int MAX_QUEUED = StoreLimits.LONG_READS.maxInt();
     private static final long STOP_SECONDS = 5;
 
     private final ThreadPoolExecutor threads;
@@ -30,12 +30,14 @@ final class ReadExecutor implements Executor, AutoCloseable {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException e) {
-            throw threads.isShutdown()
-                    ? new ReplicaException(ReplicaException.Reason.STOPPED, true, "the server is stopping")
-                    : new ReplicaException(
-                            ReplicaException.Reason.OVERLOADED,
-                            true,
-                            "too many queued reads (limit " + MAX_QUEUED + "); retry later");
+            if (threads.isShutdown()) {
+                throw new ReplicaException(ReplicaException.Reason.STOPPED, true, "the server is stopping");
+            }
+            StoreLimits.LONG_READS.count();
+            throw new ReplicaException(
+                    ReplicaException.Reason.OVERLOADED,
+                    true,
+                    "too many queued reads (limit " + MAX_QUEUED + "); retry later");
         }
     }
 

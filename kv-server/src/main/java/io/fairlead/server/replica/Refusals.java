@@ -2,6 +2,7 @@ package io.fairlead.server.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import io.fairlead.server.limits.Limit;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,7 +20,17 @@ public final class Refusals {
     /** Counts a failure, and returns it. */
     ReplicaException record(ReplicaException failure) {
         adder(failure.reason()).increment();
+        StoreLimits.count(failure.reason());
         return failure;
+    }
+
+    /** Translates and counts a failure of the Raft group. If it is an overload, {@code queue} is what was full. */
+    ReplicaException record(Throwable failure, Limit queue) {
+        ReplicaException translated = ReplicaException.of(failure);
+        if (translated.reason() == ReplicaException.Reason.OVERLOADED) {
+            queue.count();
+        }
+        return record(translated);
     }
 
     /** {@return how many failed for a reason} */

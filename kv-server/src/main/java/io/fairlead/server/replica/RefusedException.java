@@ -31,6 +31,14 @@ public final class RefusedException extends RuntimeException {
         return result;
     }
 
+    /** Throws if a built-in limit has rejected the request, or one of the independent writes of a tree request. */
+    public static void throwIfOverLimit(KvResult result) {
+        if (!result.exceededLimits().isEmpty()) {
+            KvResult.ExceededLimit first = result.exceededLimits().get(0);
+            throw new RefusedException(first.error(), first.message());
+        }
+    }
+
     /** Creates an exception for a request that is rejected before it reaches the store. */
     public static RefusedException of(KvError reason) {
         return new RefusedException(reason, reason.message());

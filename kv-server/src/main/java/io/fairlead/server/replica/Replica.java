@@ -37,6 +37,7 @@ import io.fairlead.server.members.MemberChange;
 import io.fairlead.server.members.Members;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -232,6 +233,10 @@ public final class Replica implements AutoCloseable {
                     "the request needs feature level " + kind.featureLevel() + ", the cluster has " + featureLevel()
                             + "; upgrade all members"));
         }
+        Optional<KvResult> overLimit = store.checkProposal(request);
+        if (overLimit.isPresent()) {
+            return CompletableFuture.completedFuture(StoreLimits.counted(overLimit.get()));
+        }
         if (!quota.admits(kind, request)) {
             return proposeWhenThereIsSpace(caller, kind, request);
         }
@@ -247,12 +252,14 @@ public final class Replica implements AutoCloseable {
     private CompletionStage<KvResult> proposeWhenThereIsSpace(Caller caller, KvCommand.Kind kind, MessageLite request) {
         return quota.awaitSpace(request).thenCompose(outcome -> switch (outcome) {
             case ADMITTED -> proposeAdmitted(caller, kind, request);
-            case FULL -> quota.refuse(request);
-            case OVERLOADED ->
-                CompletableFuture.failedFuture(refusals.record(new ReplicaException(
+            case FULL -> quota.refuse(request).thenApply(StoreLimits::counted);
+            case OVERLOADED -> {
+                StoreLimits.WRITES_AWAITING_SPACE.count();
+                yield CompletableFuture.failedFuture(refusals.record(new ReplicaException(
                         ReplicaException.Reason.OVERLOADED,
                         true,
                         "the store is at its quota and is still compacting history")));
+            }
         });
     }
 
@@ -317,7 +324,7 @@ public final class Replica implements AutoCloseable {
             if (WriteEffects.mayHaveChanged(request, result)) {
                 caller.noteWrite();
             }
-            complete(result);
+            complete(StoreLimits.counted(result));
         }
 
         @Override
@@ -330,7 +337,8 @@ public final class Replica implements AutoCloseable {
             if (ticket != null) {
                 writeThrottle.onFailed(ticket, !wasDropped);
             }
-            completeExceptionally(wasDropped ? cancelledError() : refusals.record(ReplicaException.of(failure)));
+            completeExceptionally(
+                    wasDropped ? cancelledError() : refusals.record(failure, StoreLimits.WRITES_IN_FLIGHT));
         }
     }
 
@@ -549,7 +557,8 @@ public final class Replica implements AutoCloseable {
 
     /** Renews a lease. Returns its new TTL in seconds; 0 if the lease does not exist. */
     public CompletionStage<Long> renew(Caller caller, long lease) {
-        return runAuthorized(caller, Need.ofLease(lease), Freshness.LOCAL, () -> translateFailure(leases.renew(lease)));
+        return runAuthorized(
+                caller, Need.ofLease(lease), Freshness.LOCAL, () -> translateLeaseFailure(leases.renew(lease)));
     }
 
     /** On the leader, makes a write if a lease has not been renewed for some time; see {@link LeaseKeeper#ifIdle}. */
@@ -567,7 +576,13 @@ public final class Replica implements AutoCloseable {
 
     /** The remaining TTL of a lease, according to the leader. */
     public CompletionStage<TimeToLive> timeToLive(Caller caller, long lease) {
-        return runAuthorized(caller, Need.USER, Freshness.LOCAL, () -> translateFailure(leases.timeToLive(lease)));
+        return runAuthorized(caller, Need.USER, Freshness.LOCAL, () -> translateLeaseFailure(leases.timeToLive(lease)));
+    }
+
+    private <T> CompletionStage<T> translateLeaseFailure(CompletionStage<T> stage) {
+        return stage.exceptionally(failure -> {
+            throw refusals.record(failure, StoreLimits.LEASE_REQUESTS);
+        });
     }
 
     private <T> CompletionStage<T> translateFailure(CompletionStage<T> stage) {
@@ -590,7 +605,10 @@ public final class Replica implements AutoCloseable {
                 caller,
                 null,
                 runAuthorized(
-                        caller, Need.ROOT, Freshness.LINEARIZABLE, () -> translateFailure(members.change(change))));
+                        caller,
+                        Need.ROOT,
+                        Freshness.LINEARIZABLE,
+                        () -> translateFailure(StoreLimits.checked(change, members::change))));
     }
 
     /**

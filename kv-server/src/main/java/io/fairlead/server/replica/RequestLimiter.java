@@ -69,9 +69,9 @@ final class RequestLimiter {
         this.nanoTime = nanoTime;
     }
 
-    /** Whether nothing is limited. */
+    /** Whether neither requests nor watches are limited. Limits of stored data do not concern this class. */
     boolean hasNoLimits() {
-        return limits.get().isEmpty();
+        return !limits.get().hasMemberLimits();
     }
 
     /** Counts a request. Returns the error message if it exceeds a limit, otherwise an empty string. */
@@ -154,6 +154,7 @@ final class RequestLimiter {
             taken.add(usage);
             if (usage.watchers.incrementAndGet() > limit.most(Kind.WATCHES)) {
                 release.run();
+                StoreLimits.USER_OR_PREFIX.count();
                 return Place.none(exceededMessage(limit, Kind.WATCHES));
             }
         }

@@ -45,12 +45,12 @@ import io.fairlead.kv.proto.EnableAuth;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
-import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreLimits;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
@@ -310,7 +310,7 @@ final class AuthService {
     /** Hashes a password and proposes the change. Hashing is expensive, so the caller is authorized first. */
     private void proposeWithHashedPassword(
             Caller caller, String password, Function<String, ChangeAuthRequest.Builder> change, Reply reply) {
-        if (password.getBytes(StandardCharsets.UTF_8).length > PasswordHasher.MAX_BYTES) {
+        if (StoreLimits.PASSWORD_BYTES.isExceededBy(password.getBytes(StandardCharsets.UTF_8).length)) {
             reply.fail(LONG_PASSWORD);
             return;
         }

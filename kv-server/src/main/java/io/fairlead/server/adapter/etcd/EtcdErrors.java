@@ -8,6 +8,7 @@ import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.members.MemberException;
 import io.fairlead.server.replica.ReplicaException;
+import io.fairlead.server.replica.StoreLimits;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.RpcError;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,11 +31,13 @@ final class EtcdErrors {
 
     /** Converts a store error. */
     static RpcError of(KvResult refused) {
+        StoreLimits.countEtcdError(refused.error());
         return new RpcError(Code.of(refused.error().grpcCode()), refused.errorMessage());
     }
 
     /** Converts a store error. */
     static RpcError of(KvError error) {
+        StoreLimits.countEtcdError(error);
         return new RpcError(Code.of(error.grpcCode()), error.message());
     }
 

@@ -184,6 +184,10 @@ final class TreeCache {
                         request.setTimeMillis(System.currentTimeMillis()).build())
                 .thenComposeAsync(
                         result -> {
+                            // HTTP, unlike ZooKeeper's protocol, has a place for the name of a limit.
+                            if (request.getSession() == 0 && caller != Caller.SERVER) {
+                                RefusedException.throwIfOverLimit(result);
+                            }
                             List<TreeWriteResult> results = RefusedException.throwIfError(result)
                                     .toMessage(ResponseHeader.getDefaultInstance(), TreeResponse.parser())
                                     .getWritesList();

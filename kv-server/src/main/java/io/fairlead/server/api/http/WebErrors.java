@@ -62,6 +62,8 @@ public final class WebErrors {
         return switch (reason) {
             case PERMISSION_DENIED, INVALID_AUTH_TOKEN, USER_EMPTY, AUTH_OLD_REVISION, AUTH_FAILED -> denied(reason);
             case COMPACTED -> of(410, "the requested history has been compacted: " + failure.getMessage());
+            case ITEM_TOO_LARGE -> of(413, String.valueOf(failure.getMessage()));
+            case CAPACITY_EXCEEDED -> of(507, String.valueOf(failure.getMessage()));
             case NO_SPACE -> of(507, "the store is full: " + failure.getMessage());
             default -> of(Code.of(reason.grpcCode()).httpStatus(), String.valueOf(failure.getMessage()));
         };

@@ -71,6 +71,9 @@ final class ConnectionCountStore implements WatchListener {
                 .build();
         return replica.write(caller, KvCommand.Kind.PUT, request).thenAccept(result -> {
             // The heartbeat that carries the report has succeeded, and must not look as if it had failed.
+            if (!result.exceededLimits().isEmpty()) {
+                return;
+            }
             if (!result.isError()
                     || (result.error() != KvError.NO_SPACE && result.error() != KvError.LEASE_NOT_FOUND)) {
                 RefusedException.throwIfError(result);
