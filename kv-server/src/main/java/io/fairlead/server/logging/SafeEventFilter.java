@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.LoggerContextListener;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
@@ -22,6 +23,8 @@ final class SafeEventFilter extends TurboFilter implements LoggerContextListener
     static void install(LoggerContext context) {
         SafeEventFilter filter = new SafeEventFilter();
         context.addListener(filter);
+        // Otherwise %class and %line would name this filter as the caller.
+        context.getFrameworkPackages().addAll(List.of(SafeEventFilter.class.getName(), "ch.qos.logback."));
         filter.onReset(context);
     }
 

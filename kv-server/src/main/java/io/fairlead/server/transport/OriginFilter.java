@@ -43,7 +43,7 @@ final class OriginFilter implements Handler<HttpServerRequest> {
             request.response().putHeader("vary", "origin");
             if (origin != null && allowedOrigins.contains(normalize(origin))) {
                 allow(request, origin);
-            } else if (origin == null ? isEmbeddedByAnotherOrigin(request) : !isOwn(request, normalize(origin))) {
+            } else if (isForeign(request, origin) && !isConsoleScript(request)) {
                 OpsEndpoints.respond(
                         request,
                         FORBIDDEN,
@@ -76,6 +76,19 @@ final class OriginFilter implements Handler<HttpServerRequest> {
                 response.putHeader("access-control-allow-headers", requested);
             }
         }
+    }
+
+    private static boolean isForeign(HttpServerRequest request, @Nullable String origin) {
+        return origin == null ? isEmbeddedByAnotherOrigin(request) : !isOwn(request, normalize(origin));
+    }
+
+    /** These files are public. Browsers load modules with an Origin, but without the console's own header. */
+    private static boolean isConsoleScript(HttpServerRequest request) {
+        String path = request.path();
+        return isRead(request)
+                && path != null
+                && path.startsWith("/ui/")
+                && (path.endsWith(".js") || path.endsWith(".mjs"));
     }
 
     /** Detects a script or image element on another origin's page. It sends no Origin. Links stay allowed. */

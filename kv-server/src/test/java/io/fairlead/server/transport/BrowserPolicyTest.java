@@ -87,6 +87,7 @@ class BrowserPolicyTest {
                 GET + "Host: ops.example|" + BROWSER + "Origin: https://ops.example|",
                 GET + "Host: ops.example|" + BROWSER + "Origin: http://ops.example:8080|X-Forwarded-For: 10.0.0.1|",
                 GET + "Host: ops.example:8080|" + BROWSER + "X-Forwarded-For: 10.0.0.1|",
+                "GET /ui/main.js HTTP/1.1|" + LOCAL + "Origin: http://ops.example|",
                 "GET /version HTTP/1.0|Host: ops.example|" + BROWSER,
                 GET + "Host: upstream|" + BROWSER + "Origin: https://ops.example|Sec-Fetch-Site: same-origin|",
                 GET + LOCAL + "Origin: https://ops.example|X-Forwarded-Host: ops.example:443, inner|",
