@@ -82,6 +82,7 @@ public record ClientEndpoints(
                 replica::quotaBytes);
         CallMetrics.register(registry, rpcs);
         LimitMetrics.register(registry, AllLimits.GROUPS, replica.memory());
+        LimitMetrics.register(registry, replica.indexes());
         Gateway gateway = new Gateway(rpcs, config.maxMessageBytes());
         RejectionMetrics.register(
                 registry,

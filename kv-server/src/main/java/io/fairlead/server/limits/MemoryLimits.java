@@ -24,6 +24,17 @@ public final class MemoryLimits {
             "1/2 of the budget, and half of that for one client",
             "New ones are rejected. A quarter is reserved for clients that use little.");
 
+    static final Limit INDEXES = GROUP.variable(
+            "index_memory_bytes",
+            "Memory for service instances and znodes",
+            "1/5 of the heap, or 55% of it less 300 MiB if that is more",
+            "Writes that add to them are rejected. Heartbeats, status changes and deletions are accepted.");
+    static final Limit LOADED_INDEXES = GROUP.variable(
+            "loaded_index_bytes",
+            "Memory for service instances and znodes that are already stored",
+            "1/2 of the heap; up to 65% of a heap above 2 GiB",
+            "The member does not serve the registry or the ZooKeeper tree until enough is deleted.");
+
     /** The size of a response that is built in memory. */
     public static final Limit RESPONSE = GROUP.variable(
             "response_bytes", "Size of a response that is not streamed", "1/16 of the heap, at most 256 MiB", "");

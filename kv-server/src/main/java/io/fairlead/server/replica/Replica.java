@@ -32,6 +32,7 @@ import io.fairlead.raft.RaftStatus;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.common.Internal;
+import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.members.MemberChange;
 import io.fairlead.server.members.Members;
@@ -91,6 +92,9 @@ public final class Replica implements AutoCloseable {
     private final AtomicLong requestIds = new AtomicLong();
     private final Refusals refusals = new Refusals();
     private final MemoryBudget memory = MemoryBudget.forHeap();
+    private final IndexAllowance indexes =
+            new IndexAllowance(Runtime.getRuntime().maxMemory());
+    private final IndexAdmission indexAdmission;
     private final FloodGate writeThrottle;
     private final ReplicaEnvironment environment;
     private volatile long servedIndex;
@@ -152,6 +156,7 @@ public final class Replica implements AutoCloseable {
         this.group = group;
         this.barriers = new GroupBarriers(group);
         this.store = machine.store();
+        this.indexAdmission = new IndexAdmission(indexes, store, environment.nanoTime());
         this.watches = machine.watches();
         this.leases = leases;
         this.members = members;
@@ -264,6 +269,10 @@ public final class Replica implements AutoCloseable {
     }
 
     private CompletionStage<KvResult> proposeAdmitted(Caller caller, KvCommand.Kind kind, MessageLite request) {
+        return indexAdmission.admit(request, () -> proposeWithCurrentAuth(caller, kind, request));
+    }
+
+    private CompletionStage<KvResult> proposeWithCurrentAuth(Caller caller, KvCommand.Kind kind, MessageLite request) {
         return authorizer.isAuthStateStale(caller)
                 ? read(caller, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, any -> kind)
                         .thenCompose(same -> propose(caller, same, request))
@@ -635,6 +644,12 @@ public final class Replica implements AutoCloseable {
     @Internal
     public MemoryBudget memory() {
         return memory;
+    }
+
+    /** {@return the memory that this member may spend on service instances and znodes} */
+    @Internal
+    public IndexAllowance indexes() {
+        return indexes;
     }
 
     /** The counts of failed requests on this member. */

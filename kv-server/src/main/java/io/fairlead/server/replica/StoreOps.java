@@ -9,6 +9,7 @@ import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
@@ -19,6 +20,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Helpers that build and execute store requests, for services and protocol adapters that keep their own keys. */
 public final class StoreOps {
@@ -99,6 +101,23 @@ public final class StoreOps {
     public static RangeResponse read(KvStore store, RangeRequest.Builder request) {
         return RefusedException.throwIfError(store.range(request.build()))
                 .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
+    }
+
+    /** Passes the keys of a bounded range at one revision to {@code visitor}, and holds only a page of them at a time. */
+    public static void scan(KvStore store, KeyRange range, long revision, Consumer<KeyValue> visitor) {
+        RangeRequest.Builder rest = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(range.from()))
+                .setRangeEnd(ByteString.copyFrom(requireNonNull(range.to())))
+                .setRevision(revision);
+        while (true) {
+            RangeResponse page = RefusedException.throwIfError(store.page(rest.build(), 256 << 10))
+                    .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
+            page.getKvsList().forEach(visitor);
+            if (!page.getMore()) {
+                return;
+            }
+            rest.setKey(page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1])));
+        }
     }
 
     /**

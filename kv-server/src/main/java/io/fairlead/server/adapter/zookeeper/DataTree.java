@@ -1,13 +1,18 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.proto.ZnodeChildren;
 import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreePaths;
-import io.fairlead.kv.wire.InPlace;
+import io.fairlead.server.limits.IndexAllowance;
+import io.fairlead.server.limits.MalformedRecords;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,18 +21,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The in-memory znodes and sessions, built from store keys that may arrive in any order. */
+/**
+ * The in-memory znodes and sessions, built from store keys that may arrive in any order.
+ *
+ * <p><b>Threads:</b> one at a time; the {@code growth} methods may be called on any.
+ */
 final class DataTree {
-    private final Map<String, Znode> nodes = new HashMap<>();
+    /** A node with its places in the maps and sets below, and the timer of an expirable one. */
+    private static final int NODE_BYTES = 448;
+
+    private static final int ACL_BYTES = 48;
+    private static final int ENTRY_BYTES = 256;
+    private static final Parser<Znode> NODE_PARSER = DiscardUnknownFieldsParser.wrap(Znode.parser());
+    private static final Parser<ZnodeChildren> CHILDREN_PARSER =
+            DiscardUnknownFieldsParser.wrap(ZnodeChildren.parser());
+    private static final Pattern SESSION_ID = Pattern.compile("[0-9a-f]{1,16}");
+
+    private final Map<String, Znode> nodes = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> childNames = new HashMap<>();
     private final Map<String, ZnodeChildren> childStats = new HashMap<>();
     private final Map<String, Long> attachRevisions = new HashMap<>();
     private final Set<String> ephemerals = new HashSet<>();
     private final Set<String> expirable = new HashSet<>();
     private long dataBytes;
+    private long heapBytes;
 
     /** Receives the node and session changes that result from key changes. */
     interface Observer {
@@ -47,29 +69,129 @@ final class DataTree {
         String key = entry.getKey().toStringUtf8();
         if (key.startsWith(TreePaths.NODES + "/")) {
             String path = key.substring(TreePaths.NODES.length());
-            Znode written = isDeleted ? null : parseOrNull(entry, Znode.parser());
+            Znode written = isDeleted ? null : parseNode(path, entry);
             Znode after = written == null && TreePaths.BUILT_IN.containsKey(path) ? TreePaths.UNWRITTEN : written;
-            observer.nodeChanged(path, set(path, after), after, entry.getModRevision());
+            if (after != null || nodes.containsKey(path)) {
+                observer.nodeChanged(path, set(path, after), after, entry.getModRevision());
+            }
         } else if (key.startsWith(TreePaths.CHILDREN)) {
-            childStats.compute(
-                    key.substring(TreePaths.CHILDREN.length()),
-                    (path, old) -> isDeleted ? null : parseOrNull(entry, ZnodeChildren.parser()));
+            String path = key.substring(TreePaths.CHILDREN.length());
+            update(childStats, path, isDeleted ? null : parseChildStats(path, entry));
         } else if (key.startsWith(TreePaths.SESSIONS)) {
-            attachRevisions.compute(key, (same, old) -> isDeleted ? null : entry.getModRevision());
-            observer.sessionChanged(key);
+            if (isSessionKey(key)) {
+                update(attachRevisions, key, isDeleted ? null : entry.getModRevision());
+                observer.sessionChanged(key);
+            } else if (!isDeleted) {
+                MalformedRecords.report(
+                        "ZooKeeper session", entry.getKey(), entry.getModRevision(), "the id is not hexadecimal");
+            }
         }
     }
 
-    private static <T> @Nullable T parseOrNull(KeyValue entry, Parser<T> parser) {
-        try {
-            return InPlace.parse(parser, entry.getValue());
-        } catch (InvalidProtocolBufferException e) {
-            return null; // Another client wrote an unrelated value to this key.
+    private static boolean isSessionKey(String key) {
+        return key.startsWith(TreePaths.SESSIONS)
+                && SESSION_ID
+                        .matcher(key.substring(TreePaths.SESSIONS.length()))
+                        .matches();
+    }
+
+    private <T> void update(Map<String, T> entries, String name, @Nullable T value) {
+        T before = value == null ? entries.remove(name) : entries.put(name, value);
+        heapBytes += ((value == null ? 0 : 1) - (before == null ? 0 : 1)) * sizeOfEntry(name);
+    }
+
+    private static @Nullable Znode parseNode(String path, KeyValue entry) {
+        return MalformedRecords.parseOrSkip("znode", entry, any -> parse(path, entry, NODE_PARSER));
+    }
+
+    private static @Nullable ZnodeChildren parseChildStats(String path, KeyValue entry) {
+        return MalformedRecords.parseOrSkip("count of child znodes", entry, any -> parse(path, entry, CHILDREN_PARSER));
+    }
+
+    /** Copies the data, because a reference into the page or batch that it came in would keep all of that. */
+    private static <T> T parse(String path, KeyValue entry, Parser<T> parser) {
+        // Bytes that are not UTF-8 have become U+FFFD, which is not valid either.
+        if (!TreePaths.isValid(path)) {
+            throw new IllegalArgumentException("the path is not valid");
         }
+        try {
+            return parser.parseFrom(entry.getValue());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("the value was not written through the ZooKeeper API", e);
+        }
+    }
+
+    private static long sizeOfEntry(String name) {
+        return ENTRY_BYTES + IndexAllowance.sizeOf(name);
+    }
+
+    private static long sizeOf(String path, @Nullable Znode node) {
+        return node == null ? 0 : NODE_BYTES + 2 * IndexAllowance.sizeOf(path) + sizeOfData(node) + sizeOfAcl(node);
+    }
+
+    private static long sizeOfData(Znode node) {
+        return IndexAllowance.sizeOfArray(node.getData().size());
+    }
+
+    private static long sizeOfAcl(Znode node) {
+        long bytes = 0;
+        for (ZnodeAcl acl : node.getAclList()) {
+            bytes += ACL_BYTES + IndexAllowance.sizeOf(acl.getScheme()) + IndexAllowance.sizeOf(acl.getId());
+        }
+        return bytes;
+    }
+
+    /** The heap that a key would use in a tree. */
+    static long sizeOf(KeyValue entry) {
+        String key = entry.getKey().toStringUtf8();
+        if (key.startsWith(TreePaths.NODES + "/")) {
+            String path = key.substring(TreePaths.NODES.length());
+            return sizeOf(path, parseNode(path, entry));
+        }
+        if (key.startsWith(TreePaths.CHILDREN)) {
+            String path = key.substring(TreePaths.CHILDREN.length());
+            return parseChildStats(path, entry) == null ? 0 : sizeOfEntry(path);
+        }
+        return isSessionKey(key) ? sizeOfEntry(key) : 0;
+    }
+
+    /** By how much a put through the etcd API would enlarge the tree. */
+    long growth(ByteString storeKey, ByteString value) {
+        String key = storeKey.toStringUtf8();
+        if (!key.startsWith(TreePaths.NODES + "/")) {
+            // Only a session counts as a small change: an operator needs one to delete nodes.
+            return sizeOfEntry(key) + (isSessionKey(key) ? 0 : ENTRY_BYTES);
+        }
+        String path = key.substring(TreePaths.NODES.length());
+        try {
+            return sizeOf(path, NODE_PARSER.parseFrom(value)) - sizeOf(path, nodes.get(path));
+        } catch (InvalidProtocolBufferException e) {
+            return 0; // A malformed record is not kept.
+        }
+    }
+
+    /** By how much an operation would enlarge the tree. */
+    long growth(TreeOp op) {
+        Znode old = nodes.getOrDefault(op.getPath(), TreePaths.UNWRITTEN);
+        return switch (op.getType()) {
+            // Clients create their parent nodes again and again, and expect to be told that they exist.
+            case CREATE ->
+                sizeOf(op.getPath(), op.getNode())
+                        - (op.getSequential() ? 0 : sizeOf(op.getPath(), nodes.get(op.getPath())));
+            case SET_DATA -> sizeOfData(op.getNode()) - sizeOfData(old);
+            case SET_ACL -> sizeOfAcl(op.getNode()) - sizeOfAcl(old);
+            default -> 0;
+        };
+    }
+
+    /** An estimate of the heap that the tree uses. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     private @Nullable Znode set(String path, @Nullable Znode after) {
         Znode before = after == null ? nodes.remove(path) : nodes.put(path, after);
+        heapBytes += sizeOf(path, after) - sizeOf(path, before);
         dataBytes += (after == null ? 0 : after.getData().size())
                 - (before == null ? 0 : before.getData().size());
         setMembership(ephemerals, path, after != null && after.getOwner() != 0);
@@ -93,7 +215,8 @@ final class DataTree {
         }
     }
 
-    @Nullable Znode find(String path) {
+    @Nullable
+    Znode find(String path) {
         return nodes.get(path);
     }
 

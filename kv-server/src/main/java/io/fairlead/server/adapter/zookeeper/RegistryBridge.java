@@ -74,9 +74,10 @@ final class RegistryBridge {
                 .sync(Caller.SERVER, Need.NOTHING)
                 .thenCompose(any -> registry.snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LINEARIZABLE))
                 .thenComposeAsync(
-                        snapshot -> syncToRegistry(snapshot, treeCache.tree(), term)
+                        snapshot -> syncToRegistry(snapshot, treeCache.loadedTree(), term)
                                 .thenCombine(
-                                        write(term, treeUpdates(snapshot, treeCache.tree())), (one, other) -> true),
+                                        write(term, treeUpdates(snapshot, treeCache.loadedTree())),
+                                        (one, other) -> true),
                         loop);
     }
 

@@ -10,8 +10,6 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TreeRequest;
@@ -23,6 +21,7 @@ import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.RefusedException;
@@ -38,21 +37,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link DataTree} in sync with this member's store, and submits writes to the tree.
+ * Keeps a {@link DataTree} in sync with this member's store, and submits writes to the tree. While the tree exceeds
+ * the {@link IndexAllowance}, it is empty and all stages fail.
  *
  * <p><b>Threads:</b> the adapter's event loop. Methods that return a stage may be called from any thread; the stage
  * completes on the event loop unless it fails.
  */
 final class TreeCache {
     private static final Logger LOG = LoggerFactory.getLogger(TreeCache.class);
-    private static final int PAGE_BYTES = 4 << 20;
-    private static final int MAX_PENDING_BATCHES = 64;
+    private static final int MAX_PENDING_BYTES = 4 << 20;
+    private static final int BATCH_OVERHEAD_BYTES = 16 << 10;
     private static final long CATCH_UP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Replica replica;
@@ -61,12 +61,16 @@ final class TreeCache {
     private final Runnable onGap;
     private final WatchStream stream;
     private final NavigableMap<Long, Waiter> waiters = new TreeMap<>();
-    private DataTree tree = new DataTree();
+    private final IndexAllowance.Index index;
+    private volatile DataTree tree = new DataTree();
+    private boolean isLoaded;
+    private boolean isLoading;
     private long zxid;
     private long restoredZxid;
     private boolean needsLoad = true;
 
-    private record LoadedTree(DataTree tree, long revision, long restoredRevision) {}
+    /** The tree is null if it did not fit. */
+    private record LoadedTree(@Nullable DataTree tree, long heapBytes, long revision, long restoredRevision) {}
 
     private record Waiter(long deadlineNanos, CompletableFuture<Long> reached) {}
 
@@ -76,10 +80,20 @@ final class TreeCache {
         this.loop = loop;
         this.observer = observer;
         this.onGap = onGap;
+        index = replica.indexes().add("ZooKeeper tree", TreePaths.ROOT, new GrowthEstimator());
         stream = replica.watch(Caller.SERVER, new StoreListener());
     }
 
+    /** The tree, which is empty while it is not loaded. No client is connected then. */
     DataTree tree() {
+        return tree;
+    }
+
+    /** The tree, for decisions that depend on the absence of a node. Throws if it is not loaded. */
+    DataTree loadedTree() {
+        if (!isLoaded) {
+            throw index.isDropped() ? index.unavailable() : replica.incomplete();
+        }
         return tree;
     }
 
@@ -95,12 +109,13 @@ final class TreeCache {
 
     /** Retries a failed load, and fails the requests that have waited too long for the tree. */
     void tick() {
-        if (needsLoad) {
-            needsLoad = false;
-            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, TreeCache::load)
-                    .whenCompleteAsync(this::onLoaded, loop);
-        }
         long now = replica.nanoTime();
+        if (!isLoading && (needsLoad || index.isLoadDue(replica.revision(), now))) {
+            needsLoad = false;
+            isLoading = true;
+            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::load)
+                    .whenCompleteAsync((loaded, failure) -> onLoaded(loaded, failure, now), loop);
+        }
         List<Waiter> late = waiters.values().stream()
                 .filter(waiter -> now - waiter.deadlineNanos >= 0)
                 .toList();
@@ -112,38 +127,72 @@ final class TreeCache {
                 waiter -> waiter.reached.completeExceptionally(ReplicaException.readTimedOut("the ZooKeeper tree")));
     }
 
-    private static LoadedTree load(KvStore store) {
-        DataTree tree = new DataTree();
-        RangeRequest.Builder rest = StoreOps.prefix(TreePaths.ROOT).setRevision(store.currentRevision());
-        RangeResponse page;
-        do {
-            page = RefusedException.throwIfError(store.page(rest.build(), PAGE_BYTES))
-                    .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
-            for (KeyValue entry : page.getKvsList()) {
-                tree.apply(entry, false, DataTree.Observer.NONE);
-                rest.setKey(entry.getKey().concat(ByteString.copyFrom(new byte[1])));
-            }
-        } while (page.getMore());
-        return new LoadedTree(tree, rest.getRevision(), store.restoredRevision());
+    private LoadedTree load(KvStore store) {
+        long revision = store.currentRevision();
+        Load load = new Load();
+        StoreOps.scan(store, StoreOps.range(TreePaths.ROOT), revision, load::add);
+        return new LoadedTree(load.partial, load.heapBytes, revision, store.restoredRevision());
     }
 
-    private void onLoaded(@Nullable LoadedTree loaded, @Nullable Throwable failure) {
+    /** Builds a tree for as long as it fits, and only measures the rest. */
+    private final class Load {
+        private @Nullable DataTree partial = index.mayFit() ? new DataTree() : null;
+        private long heapBytes;
+
+        void add(KeyValue entry) {
+            if (partial == null) {
+                heapBytes += DataTree.sizeOf(entry);
+                return;
+            }
+            partial.apply(entry, false, DataTree.Observer.NONE);
+            heapBytes = partial.heapBytes();
+            if (!index.tryHold(heapBytes)) {
+                partial = null;
+            }
+        }
+    }
+
+    private void onLoaded(@Nullable LoadedTree loaded, @Nullable Throwable failure, long startNanos) {
+        isLoading = false;
         if (loaded == null) {
             LOG.warn("cannot load the ZooKeeper tree yet; will retry: cause={}", String.valueOf(failure));
             needsLoad = true;
             return;
         }
-        if (zxid != 0) {
-            onGap.run();
+        if (loaded.tree == null) {
+            drop(loaded.heapBytes, loaded.revision, startNanos);
+            return;
         }
         tree = loaded.tree;
+        isLoaded = true;
         restoredZxid = loaded.restoredRevision;
-        stream.create(WatchSpec.of(StoreOps.range(TreePaths.ROOT), loaded.revision + 1));
+        stream.create(new WatchSpec(
+                StoreOps.range(TreePaths.ROOT), loaded.revision + 1, false, true, true, MAX_PENDING_BYTES, false));
         advanceTo(loaded.revision);
     }
 
+    private void unload() {
+        if (isLoaded) {
+            isLoaded = false;
+            onGap.run();
+            tree = new DataTree();
+        }
+    }
+
+    private void drop(long heapBytes, long revision, long startNanos) {
+        unload();
+        index.drop(heapBytes, revision, startNanos, replica.nanoTime());
+        List<Waiter> failed = List.copyOf(waiters.values());
+        waiters.clear();
+        failed.forEach(waiter -> waiter.reached.completeExceptionally(index.unavailable()));
+    }
+
     private void advanceTo(long revision) {
+        if (!isLoaded) {
+            return;
+        }
         zxid = Math.max(zxid, revision);
+        index.markCurrent(zxid);
         while (!waiters.isEmpty() && waiters.firstKey() <= zxid) {
             requireNonNull(waiters.pollFirstEntry()).getValue().reached.complete(zxid);
         }
@@ -151,7 +200,10 @@ final class TreeCache {
 
     /** If {@code changesTree} is true, the revision arrives as a watch event and needs no progress request. */
     private CompletionStage<Long> awaitRevision(long revision, boolean changesTree) {
-        if (revision <= zxid) {
+        if (index.isDropped()) {
+            return CompletableFuture.failedFuture(index.unavailable());
+        }
+        if (isLoaded && revision <= zxid) {
             return completedFuture(zxid);
         }
         if (!changesTree) {
@@ -176,6 +228,9 @@ final class TreeCache {
 
     /** Submits writes. Completes when the tree reflects them, or the state that made them fail. */
     CompletionStage<List<TreeWriteResult>> write(Caller caller, TreeRequest.Builder request) {
+        if (index.isDropped()) {
+            return CompletableFuture.failedFuture(index.unavailable());
+        }
         boolean endsWithChange = request.getWrites(request.getWritesCount() - 1).getOpsList().stream()
                 .anyMatch(op -> op.getType() != TreeOp.Type.CHECK);
         return replica.write(
@@ -220,27 +275,41 @@ final class TreeCache {
 
     /** Passes events from the watch thread to the event loop, with back pressure. */
     private final class StoreListener implements ChangeListener {
-        private final AtomicInteger pendingBatches = new AtomicInteger();
+        private final AtomicLong pendingBytes = new AtomicLong();
+        private long cancelledWatchId = NO_WATCH;
 
         @Override
         public boolean isReady() {
-            return pendingBatches.get() < MAX_PENDING_BATCHES;
+            return pendingBytes.get() < MAX_PENDING_BYTES;
         }
 
         @Override
         public void changed(long watchId, WatchEvents events) {
-            pendingBatches.incrementAndGet();
+            long bytes = BATCH_OVERHEAD_BYTES + (long) events.encoded().length;
+            pendingBytes.addAndGet(bytes);
             loop.execute(() -> {
-                if (pendingBatches.getAndDecrement() == MAX_PENDING_BATCHES) {
+                if (pendingBytes.getAndAdd(-bytes) >= MAX_PENDING_BYTES) {
                     stream.resume();
                 }
-                for (Event event : events.events()) {
-                    tree.apply(event.getKv(), event.getType() == Event.EventType.DELETE, observer);
-                }
-                if (!events.isCut()) {
-                    advanceTo(events.revision());
+                if (isLoaded && watchId != cancelledWatchId) {
+                    apply(watchId, events);
                 }
             });
+        }
+
+        private void apply(long watchId, WatchEvents events) {
+            for (Event event : events.events()) {
+                tree.apply(event.getKv(), event.getType() == Event.EventType.DELETE, observer);
+                if (!index.tryHold(tree.heapBytes())) {
+                    cancelledWatchId = watchId;
+                    stream.cancel(watchId);
+                    drop(tree.heapBytes(), 0, replica.nanoTime());
+                    return;
+                }
+            }
+            if (!events.isCut()) {
+                advanceTo(events.revision());
+            }
         }
 
         @Override
@@ -250,7 +319,29 @@ final class TreeCache {
 
         @Override
         public void compacted(long watchId, long compactedRevision) {
-            loop.execute(() -> needsLoad = true);
+            loop.execute(() -> {
+                if (watchId != cancelledWatchId) {
+                    unload(); // The heap may not hold two trees.
+                    needsLoad = true;
+                }
+            });
+        }
+    }
+
+    private final class GrowthEstimator implements IndexAllowance.Estimator {
+        @Override
+        public long maxGrowth(ByteString key, ByteString value) {
+            return Math.max(0, growth(key, value));
+        }
+
+        @Override
+        public long growth(ByteString key, ByteString value) {
+            return tree.growth(key, value);
+        }
+
+        @Override
+        public long growth(TreeOp op) {
+            return tree.growth(op);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.observability.metrics;
 
+import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.limits.MemoryBudget;
@@ -8,6 +9,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 
 /** Exports how often each limit was exceeded, and the use of the memory budget. */
 public final class LimitMetrics {
@@ -43,6 +45,33 @@ public final class LimitMetrics {
                         callback.call((double) budget.bytes(use), use.name().toLowerCase(Locale.ROOT));
                     }
                 })
+                .register(registry);
+    }
+
+    /** Registers the metrics of the in-memory indexes. */
+    public static void register(PrometheusRegistry registry, IndexAllowance indexes) {
+        gauge(
+                registry,
+                "fairlead_index_needed_bytes",
+                "Estimated heap that the stored service instances and znodes need.",
+                indexes::neededBytes);
+        gauge(
+                registry,
+                "fairlead_index_allowed_bytes",
+                "Heap for service instances and znodes above which writes that add to them are rejected.",
+                indexes::allowedBytes);
+        gauge(
+                registry,
+                "fairlead_dropped_indexes",
+                "Number of indexes (service registry, ZooKeeper tree) that are not served because the heap is too small.",
+                indexes::droppedIndexes);
+    }
+
+    private static void gauge(PrometheusRegistry registry, String name, String help, LongSupplier value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(callback -> callback.call((double) value.getAsLong()))
                 .register(registry);
     }
 }

@@ -21,8 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the worker of its scheduler.
  */
 final class ActiveCheck implements LeaderTaskScheduler.Task {
+    /** The reason is stored in the instance, and can quote what the target has sent. */
+    private static final int MAX_REASON_LENGTH = 200;
+
     private final Context context;
-    private final Instance target;
+    private final int keyHash;
+    private final String host;
+    private final int port;
+    private final long registeredMillis;
     private final HealthCheck check;
     private int failures;
     private @Nullable Long unhealthySinceNanos;
@@ -32,7 +38,10 @@ final class ActiveCheck implements LeaderTaskScheduler.Task {
 
     private ActiveCheck(Context context, Instance target, HealthCheck check) {
         this.context = context;
-        this.target = target;
+        this.keyHash = target.key().hashCode();
+        this.host = target.host();
+        this.port = target.primaryPort();
+        this.registeredMillis = target.registeredMillis();
         this.check = check;
     }
 
@@ -45,16 +54,16 @@ final class ActiveCheck implements LeaderTaskScheduler.Task {
     /** Spreads the probes over their interval when this member becomes the leader. */
     @Override
     public long firstDelayNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(Math.floorMod(target.key().hashCode(), check.intervalSeconds() * 1000L));
+        return TimeUnit.MILLISECONDS.toNanos(Math.floorMod(keyHash, check.intervalSeconds() * 1000L));
     }
 
     @Override
     public boolean appliesTo(RegisteredInstance registered) {
         Instance now = registered.instance();
         return check.equals(now.check())
-                && now.host().equals(target.host())
-                && now.primaryPort() == target.primaryPort()
-                && now.registeredMillis() == target.registeredMillis();
+                && now.host().equals(host)
+                && now.primaryPort() == port
+                && now.registeredMillis() == registeredMillis;
     }
 
     @Override
@@ -111,6 +120,7 @@ final class ActiveCheck implements LeaderTaskScheduler.Task {
 
     private static String reason(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) + "..." : reason;
     }
 }

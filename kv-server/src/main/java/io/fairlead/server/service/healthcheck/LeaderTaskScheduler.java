@@ -15,6 +15,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,17 +34,22 @@ final class LeaderTaskScheduler {
     /** Longer delays are shortened to this, so that no sum overflows. */
     private static final long MAX_DELAY_NANOS = 86_400_000_000_000L;
 
+    /** With more changes than this waiting for the worker, a scan replaces the further ones. */
+    private static final int MAX_QUEUED_CHANGES = 4_096;
+
     private final Replica replica;
     private final Registry registry;
     private final Worker worker;
     private final int maxRunning;
+    private final Runnable onSaturated;
+    private final AtomicInteger queuedChanges = new AtomicInteger();
     private final Function<RegisteredInstance, @Nullable Task> taskFactory;
     private final long originNanos;
     private final Map<InstanceKey, Entry> entries = new HashMap<>();
     private final NavigableSet<Entry> waiting = new TreeSet<>(
             Comparator.<Entry>comparingLong(entry -> entry.dueNanos).thenComparingLong(entry -> entry.sequence));
     private volatile long term;
-    private boolean needsScan;
+    private volatile boolean needsScan;
     private long sequence;
     private int running;
 
@@ -76,6 +82,7 @@ final class LeaderTaskScheduler {
      * Creates a scheduler, which does nothing until it is started.
      *
      * @param maxRunning further tasks wait, the most overdue first
+     * @param onSaturated runs at each tick that leaves a task waiting for that reason
      * @param taskFactory creates the task for an instance, or null if it needs none
      */
     LeaderTaskScheduler(
@@ -83,11 +90,13 @@ final class LeaderTaskScheduler {
             Registry registry,
             Worker worker,
             int maxRunning,
+            Runnable onSaturated,
             Function<RegisteredInstance, @Nullable Task> taskFactory) {
         this.replica = replica;
         this.registry = registry;
         this.worker = worker;
         this.maxRunning = maxRunning;
+        this.onSaturated = onSaturated;
         this.taskFactory = taskFactory;
         originNanos = replica.nanoTime();
     }
@@ -95,15 +104,25 @@ final class LeaderTaskScheduler {
     void start() {
         registry.addListener(events -> {
             if (term != 0) {
-                worker.execute(() -> onEvents(events));
+                onEvents(events);
             }
         });
         worker.execute(this::tick);
     }
 
+    /** Runs on the watch thread. Only keys are queued, because events would keep replaced instances in memory. */
     private void onEvents(List<RegistryEvent> events) {
-        needsScan |= events.isEmpty();
-        events.forEach(event -> refresh(event.instance().instance().key()));
+        if (events.isEmpty() || queuedChanges.get() + events.size() > MAX_QUEUED_CHANGES) {
+            needsScan = true;
+            return;
+        }
+        List<InstanceKey> keys =
+                events.stream().map(event -> event.instance().instance().key()).toList();
+        queuedChanges.addAndGet(keys.size());
+        worker.execute(() -> {
+            queuedChanges.addAndGet(-keys.size());
+            keys.forEach(this::refresh);
+        });
     }
 
     private void tick() {
@@ -121,6 +140,7 @@ final class LeaderTaskScheduler {
                     .whenCompleteAsync(
                             (snapshot, failure) -> {
                                 if (failure == null) {
+                                    List.copyOf(entries.keySet()).forEach(this::refresh);
                                     snapshot.instances()
                                             .forEach(one ->
                                                     refresh(one.instance().key()));
@@ -131,6 +151,9 @@ final class LeaderTaskScheduler {
                             worker::execute);
         }
         runDue();
+        if (running == maxRunning && !waiting.isEmpty() && waiting.first().dueNanos <= now()) {
+            onSaturated.run();
+        }
     }
 
     private void refresh(InstanceKey key) {

@@ -5,7 +5,9 @@ import io.fairlead.server.api.proto.health.HealthCheckRequest;
 import io.fairlead.server.api.proto.health.HealthCheckResponse;
 import io.fairlead.server.api.proto.health.HealthCheckResponse.ServingStatus;
 import io.fairlead.server.service.registry.HealthCheck;
+import io.fairlead.server.service.registry.RegistryLimits;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -16,6 +18,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
@@ -38,7 +41,8 @@ final class NetworkProbe implements AddressProbe, AutoCloseable {
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     private final NetClient tcp = vertx.createNetClient();
     private final HttpClient http = vertx.createHttpClient();
-    private final GrpcClient grpc = GrpcClient.client(vertx);
+    private final GrpcClient grpc =
+            GrpcClient.client(vertx, new GrpcClientOptions().setMaxMessageSize(RegistryLimits.PROBE_RESPONSE.max()));
 
     /** Resolves a host name with the system resolver. */
     CompletionStage<InetAddress> resolve(String host) {
@@ -51,7 +55,7 @@ final class NetworkProbe implements AddressProbe, AutoCloseable {
         Future<Void> result = switch (check.kind()) {
             case "tcp" -> tcp.connect(target).compose(NetSocket::close);
             case "http" -> probeHttp(host, target, check.path(), check.timeoutSeconds());
-            default -> probeGrpc(target, check.path());
+            default -> probeGrpc(target, check.path(), check.timeoutSeconds());
         };
         return result.timeout(check.timeoutSeconds(), TimeUnit.SECONDS).toCompletionStage();
     }
@@ -76,17 +80,45 @@ final class NetworkProbe implements AddressProbe, AutoCloseable {
                 }));
     }
 
-    private Future<Void> probeGrpc(SocketAddress target, String service) {
+    private Future<Void> probeGrpc(SocketAddress target, String service, int timeoutSeconds) {
         Buffer requestBody = Buffer.buffer(
                 HealthCheckRequest.newBuilder().setService(service).build().toByteArray());
-        return grpc.request(target).compose(request -> sendGrpcCheck(request, requestBody));
+        return grpc.request(target)
+                .compose(request -> sendGrpcCheck(request, requestBody)
+                        .timeout(timeoutSeconds, TimeUnit.SECONDS)
+                        // Otherwise the target could go on sending, or keep the stream open.
+                        .onFailure(failure -> request.connection().close()));
     }
 
     private static Future<Void> sendGrpcCheck(GrpcClientRequest<Buffer, Buffer> request, Buffer requestBody) {
         request.serviceName(HEALTH).methodName("Check").end(requestBody);
         return request.response()
-                .compose(
-                        response -> response.last().compose(responseBody -> checkGrpcResponse(response, responseBody)));
+                .compose(response ->
+                        onlyMessage(response).compose(responseBody -> checkGrpcResponse(response, responseBody)));
+    }
+
+    /** Fails as soon as the target sends a message that is too large, or a second one. */
+    private static Future<Buffer> onlyMessage(GrpcClientResponse<Buffer, Buffer> response) {
+        Promise<Buffer> result = Promise.promise();
+        Promise<Buffer> first = Promise.promise();
+        response.invalidMessageHandler(invalid -> {
+            RegistryLimits.PROBE_RESPONSE.count();
+            result.tryFail("the response is invalid, or larger than " + RegistryLimits.PROBE_RESPONSE.maxText());
+        });
+        // The message is not decompressed: this client does not offer compression.
+        response.messageHandler(message -> {
+            if (!first.tryComplete(message.payload())) {
+                result.tryFail("the instance returned more than one response");
+            }
+        });
+        response.end().onComplete(ended -> {
+            if (ended.failed()) {
+                result.tryFail(ended.cause());
+            } else {
+                result.tryComplete(first.future().isComplete() ? first.future().result() : Buffer.buffer());
+            }
+        });
+        return result.future();
     }
 
     private static Future<Void> checkGrpcResponse(GrpcClientResponse<Buffer, Buffer> response, Buffer responseBody) {

@@ -5,12 +5,12 @@ import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.RegistryRules;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.SelfPreservation;
 import java.time.Clock;
 
 /** Starts the registry with its health checks and heartbeat monitoring. The server and the simulator both use this wiring. */
 public final class RegistryServices implements AutoCloseable {
-    private static final int MAX_PROBES = 256;
     private static final int MAX_MONITORS = 1_000;
 
     private final Worker worker;
@@ -39,13 +39,20 @@ public final class RegistryServices implements AutoCloseable {
         checksWorker = workers.start("checks");
         registry = new Registry(replica, clock, worker, minTtlSeconds, rules, selfPreservation);
         ActiveCheck.Context context = new ActiveCheck.Context(registry, probe, checksWorker, replica::nanoTime);
-        new LeaderTaskScheduler(replica, registry, checksWorker, MAX_PROBES, one -> ActiveCheck.of(context, one))
+        new LeaderTaskScheduler(
+                        replica,
+                        registry,
+                        checksWorker,
+                        RegistryLimits.PROBES.maxInt(),
+                        RegistryLimits.PROBES::count,
+                        one -> ActiveCheck.of(context, one))
                 .start();
         new LeaderTaskScheduler(
                         replica,
                         registry,
                         checksWorker,
                         MAX_MONITORS,
+                        () -> {},
                         one -> MissedHeartbeatMonitor.of(replica, registry, one))
                 .start();
     }

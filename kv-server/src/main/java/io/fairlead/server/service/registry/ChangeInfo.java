@@ -1,5 +1,7 @@
 package io.fairlead.server.service.registry;
 
+import java.util.Objects;
+
 /**
  * The time, reason and author of an instance's last change.
  *
@@ -7,4 +9,13 @@ package io.fairlead.server.service.registry;
  * @param why a short, human-readable reason
  * @param by the user, if known, and the client address
  */
-public record ChangeInfo(long atMillis, String why, String by) {}
+public record ChangeInfo(long atMillis, String why, String by) {
+    /** The reason of a registration. Most instances have it, and share this string. */
+    static final String REGISTERED = "registered";
+
+    /** Fills in what JSON omits. */
+    public ChangeInfo {
+        why = REGISTERED.equals(why) ? REGISTERED : Objects.requireNonNullElse(why, "");
+        by = Objects.requireNonNullElse(by, "");
+    }
+}

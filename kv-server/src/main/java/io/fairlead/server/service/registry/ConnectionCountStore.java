@@ -4,23 +4,21 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
-import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.PutRequest;
-import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.kv.proto.RangeResponse;
-import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,23 +37,31 @@ final class ConnectionCountStore implements WatchListener {
     private static final String KEY_PREFIX = "@sys/registry/loads/";
     private static final KeyRange ALL = KeyRange.ofPrefix(KEY_PREFIX.getBytes(StandardCharsets.UTF_8));
 
+    private static final int LOAD_BYTES = 96;
+    private static final int MAX_DIGITS = 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionCountStore.class);
 
     private final Replica replica;
-    private final Map<String, Load> loads = new ConcurrentHashMap<>();
+    private final long maxLoads;
+
+    /** By the fingerprint of the instance's path. */
+    private final Map<Long, Load> loads = new ConcurrentHashMap<>();
+
     private final WatchStream stream;
 
     private record Load(long revision, long connections) {}
 
     ConnectionCountStore(Replica replica) {
         this.replica = replica;
+        this.maxLoads = replica.indexes().allowedBytes() / 8 / LOAD_BYTES;
         this.stream = replica.watch(Caller.SERVER, this);
         stream.create(WatchSpec.of(ALL, 0));
     }
 
     /** The count that an instance last reported; 0 if it has reported none. */
     long connections(InstanceKey key) {
-        Load load = loads.get(key.path());
+        Load load = loads.get(Fingerprints.of(key.path()));
         return load == null ? 0 : load.connections;
     }
 
@@ -90,7 +96,7 @@ final class ConnectionCountStore implements WatchListener {
     @Override
     public void created(long watchId, long revision) {
         var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
-                    read(store).getKvsList().forEach(this::put);
+                    StoreOps.scan(store, ALL, store.currentRevision(), this::put);
                     return true;
                 })
                 .exceptionally(failure -> {
@@ -102,28 +108,29 @@ final class ConnectionCountStore implements WatchListener {
                 });
     }
 
-    private static RangeResponse read(KvStore store) {
-        RangeRequest request = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFrom(ALL.from()))
-                .setRangeEnd(ByteString.copyFrom(ALL.to()))
-                .build();
-        return RefusedException.throwIfError(store.range(request))
-                .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
-    }
-
     private void put(KeyValue keyValue) {
-        try {
-            Load load = new Load(
-                    keyValue.getModRevision(),
-                    Long.parseLong(keyValue.getValue().toStringUtf8()));
-            loads.merge(path(keyValue), load, (old, now) -> old.revision > now.revision ? old : now);
-        } catch (NumberFormatException e) {
-            loads.remove(path(keyValue)); // An invalid value counts as no report.
+        Load load = MalformedRecords.parseOrSkip("connection count", keyValue, ConnectionCountStore::parse);
+        long path = path(keyValue);
+        if (load == null) {
+            loads.remove(path); // An invalid value counts as no report.
+        } else if (loads.size() < maxLoads || loads.containsKey(path)) {
+            loads.merge(path, load, (old, now) -> old.revision > now.revision ? old : now);
+        } else {
+            RegistryLimits.LOADS.count();
         }
     }
 
-    private static String path(KeyValue keyValue) {
-        return keyValue.getKey().toStringUtf8().substring(KEY_PREFIX.length());
+    private static Load parse(KeyValue keyValue) {
+        var unused = InstanceKey.parse(KEY_PREFIX, keyValue.getKey());
+        if (keyValue.getValue().size() > MAX_DIGITS) {
+            throw new IllegalArgumentException("the value is not a number");
+        }
+        return new Load(
+                keyValue.getModRevision(), Long.parseLong(keyValue.getValue().toStringUtf8()));
+    }
+
+    private static long path(KeyValue keyValue) {
+        return Fingerprints.of(keyValue.getKey().toStringUtf8().substring(KEY_PREFIX.length()));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.fairlead.server.service.registry;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,9 @@ public final class DomainNameIndex {
 
     private final RegistrySnapshot snapshot;
     private final Map<String, Service> services = new HashMap<>();
-    private final Set<String> parentDomains = new HashSet<>(Set.of(ZONE));
+
+    /** A set of all parent domains would grow with the square of the number of dots in a name. */
+    private final NavigableSet<String> reversedNames = new TreeSet<>();
 
     /** Indexes the services of a snapshot. */
     public DomainNameIndex(RegistrySnapshot snapshot) {
@@ -25,9 +27,7 @@ public final class DomainNameIndex {
         for (Service service : snapshot.services()) {
             String name = nameOf(service.key());
             services.putIfAbsent(name, service);
-            for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
-                parentDomains.add(name.substring(dot + 1));
-            }
+            reversedNames.add(reversed(name));
         }
     }
 
@@ -49,6 +49,12 @@ public final class DomainNameIndex {
 
     /** Whether a lower-case name is the zone or a parent domain of a service. */
     public boolean isParentDomain(String name) {
-        return parentDomains.contains(name);
+        String suffix = reversed("." + name);
+        String first = reversedNames.ceiling(suffix);
+        return name.equals(ZONE) || (first != null && first.startsWith(suffix));
+    }
+
+    private static String reversed(String name) {
+        return new StringBuilder(name).reverse().toString();
     }
 }

@@ -28,8 +28,6 @@ public record HealthCheck(
         int failures,
         long leaveAfterSeconds,
         List<HealthCheck> further) {
-    private static final int MAX_ADDITIONAL_CHECKS = 7;
-    private static final int MAX_SECONDS = 3600;
     private static final Set<String> KINDS = Set.of("http", "tcp", "grpc");
 
     /** Validates the values and applies defaults. */
@@ -39,17 +37,21 @@ public record HealthCheck(
             throw new IllegalArgumentException("the check kind must be 'http', 'tcp' or 'grpc', not '" + kind + "'");
         }
         further = Objects.requireNonNullElse(further, List.of());
-        if (further.size() > MAX_ADDITIONAL_CHECKS
+        if (RegistryLimits.FURTHER_CHECKS.isExceededBy(further.size())
                 || further.stream().anyMatch(one -> one == null || !one.further.isEmpty())) {
-            throw new IllegalArgumentException("'further' must list at most " + MAX_ADDITIONAL_CHECKS
+            throw new IllegalArgumentException("'further' must list at most " + RegistryLimits.FURTHER_CHECKS.max()
                     + " checks, and these must not have" + " 'further' checks themselves");
         }
         if (port < 0 || port > 65535) {
             throw new IllegalArgumentException("the check port must be from 0 to 65535, not " + port);
         }
-        intervalSeconds = intervalSeconds <= 0 ? 10 : Math.min(intervalSeconds, MAX_SECONDS);
-        timeoutSeconds = timeoutSeconds <= 0 ? 5 : Math.min(timeoutSeconds, MAX_SECONDS);
+        intervalSeconds = intervalSeconds <= 0 ? 10 : shortened(intervalSeconds);
+        timeoutSeconds = timeoutSeconds <= 0 ? 5 : shortened(timeoutSeconds);
         failures = failures <= 0 ? 3 : failures;
+    }
+
+    private static int shortened(int seconds) {
+        return RegistryLimits.CHECK_SECONDS.isExceededBy(seconds) ? RegistryLimits.CHECK_SECONDS.maxInt() : seconds;
     }
 
     /** Creates a check without additional checks. */

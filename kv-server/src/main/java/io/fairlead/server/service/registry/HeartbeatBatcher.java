@@ -17,6 +17,9 @@ import java.util.concurrent.CompletionStage;
 final class HeartbeatBatcher {
     private static final long BATCH_INTERVAL_NANOS = 50_000_000;
 
+    /** Further renewals are sent at once, so that a stalled worker does not collect them. */
+    private static final int MAX_PENDING = 10_000;
+
     private final Replica replica;
     private final Worker worker;
     private List<Runnable> pending = new ArrayList<>();
@@ -47,6 +50,9 @@ final class HeartbeatBatcher {
 
     /** Queues the renewal and returns true if a batch interval is running. Otherwise starts one and returns false. */
     private synchronized boolean enqueueIfBatching(Runnable renewal) {
+        if (pending.size() >= MAX_PENDING) {
+            return false;
+        }
         if (isBatching) {
             pending.add(renewal);
             return true;

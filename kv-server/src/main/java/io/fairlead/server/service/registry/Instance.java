@@ -60,7 +60,6 @@ public record Instance(
         @Nullable Overrides overrides,
         @Nullable ReportedValues reported) {
     private static final int MAX_PORT = 65535;
-    private static final double MAX_WEIGHT = 1_000_000;
 
     /** Validates the values that clients supply. */
     public Instance {
@@ -78,8 +77,10 @@ public record Instance(
     }
 
     static void checkWeight(double weight) {
-        if (!(weight >= 0 && weight <= MAX_WEIGHT)) {
-            throw new IllegalArgumentException("weight must be from 0 to 1000000, not " + weight);
+        if (!(weight >= 0 && weight <= RegistryLimits.WEIGHT.max())) {
+            RegistryLimits.WEIGHT.count();
+            throw new IllegalArgumentException(
+                    "weight must be from 0 to " + RegistryLimits.WEIGHT.max() + ", not " + weight);
         }
     }
 
@@ -146,6 +147,15 @@ public record Instance(
         return undrained.status == InstanceStatus.DRAINING
                 ? undrained.toBuilder().status(InstanceStatus.UP).build()
                 : undrained;
+    }
+
+    /** An equal instance that uses the strings of its service's key instead of its own copies. */
+    Instance sharingNames(ServiceKey names) {
+        return toBuilder()
+                .namespace(names.namespace())
+                .group(names.group())
+                .service(service.equals(names.service()) ? names.service() : service)
+                .build();
     }
 
     /** A builder initialized from this instance. */

@@ -3,9 +3,7 @@ package io.fairlead.server.service.registry;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
-import java.util.Collections;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Builds an {@link Instance}, with defaults for the values that are not set. */
@@ -164,7 +162,7 @@ public final class InstanceBuilder {
     /** See {@link Instance#metadata}. */
     @JsonProperty
     public InstanceBuilder metadata(Map<String, String> value) {
-        metadata = sorted(value);
+        metadata = PackedMap.of(value);
         return this;
     }
 
@@ -192,7 +190,7 @@ public final class InstanceBuilder {
     /** See {@link Instance#extras}. */
     @JsonProperty
     public InstanceBuilder extras(Map<String, String> value) {
-        extras = sorted(value);
+        extras = PackedMap.of(value);
         return this;
     }
 
@@ -215,18 +213,6 @@ public final class InstanceBuilder {
     public InstanceBuilder change(ChangeInfo value) {
         change = value;
         return this;
-    }
-
-    /** Sorts entries so that all members and responses have the same order. Drops entries with null values. */
-    static Map<String, String> sorted(Map<String, String> entries) {
-        TreeMap<String, String> sorted = new TreeMap<>();
-        entries.forEach((name, value) -> {
-            @Nullable String text = value; // which JSON may leave out
-            if (text != null) {
-                sorted.put(name, text);
-            }
-        });
-        return Collections.unmodifiableMap(sorted);
     }
 
     /**

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.MalformedRecords;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -28,11 +30,19 @@ public final class InstanceJson {
     }
 
     /** Reads retained overrides; none if the value is something else. */
-    static Overrides readOverrides(ByteString json) {
+    static Overrides readOverrides(KeyValue record) {
+        Overrides overrides = MalformedRecords.parseOrSkip("set of overrides", record, InstanceJson::parseOverrides);
+        return Objects.requireNonNullElse(overrides, Overrides.NONE);
+    }
+
+    private static Overrides parseOverrides(KeyValue record) {
         try {
-            return Objects.requireNonNullElse(Json.MAPPER.readValue(json.newInput(), Overrides.class), Overrides.NONE);
+            Overrides overrides = Objects.requireNonNullElse(
+                    Json.MAPPER.readValue(record.getValue().newInput(), Overrides.class), Overrides.NONE);
+            Instance.checkWeight(Objects.requireNonNullElse(overrides.weight(), 1.0));
+            return overrides;
         } catch (IOException e) {
-            return Overrides.NONE; // Any etcd client can write there. The next write of the instance replaces it.
+            throw new IllegalArgumentException("the value is not a JSON object with valid overrides", e);
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies an instance. Protocols without namespaces or groups use the defaults. Service names are case-insensitive,
@@ -26,7 +27,8 @@ public record InstanceKey(String namespace, String group, String service, String
      */
     static final String KEY_PREFIX = "@sys/registry/instances/";
 
-    private static final int MAX_LENGTH = 1024;
+    /** Four names whose characters take three bytes each. */
+    private static final int MAX_KEY_BYTES = KEY_PREFIX.length() + 4 * (3 * RegistryLimits.NAME.maxInt() + 1);
 
     /** Validates the names. */
     public InstanceKey {
@@ -47,9 +49,9 @@ public record InstanceKey(String namespace, String group, String service, String
             throw new IllegalArgumentException(
                     "the instance " + what + " is missing: the request must give one that is not blank");
         }
-        if (name.length() > MAX_LENGTH) {
+        if (RegistryLimits.NAME.isExceededBy(name.length())) {
             throw new IllegalArgumentException("the instance " + what + " is too long: " + name.length()
-                    + " characters; the limit is " + MAX_LENGTH);
+                    + " characters; the limit is " + RegistryLimits.NAME.max());
         }
     }
 
@@ -74,12 +76,37 @@ public record InstanceKey(String namespace, String group, String service, String
      * @throws IllegalArgumentException if it is not a valid instance key
      */
     static InstanceKey parse(ByteString key) {
-        String[] names = key.toStringUtf8().substring(KEY_PREFIX.length()).split("/", -1);
+        return parse(KEY_PREFIX, key);
+    }
+
+    /** Parses a store key; null if it is not a valid instance key. */
+    static @Nullable InstanceKey parseOrNull(ByteString key) {
+        try {
+            return parse(key);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** Parses a key that consists of a prefix and the {@link #path} of an instance. */
+    static InstanceKey parse(String prefix, ByteString key) {
+        if (key.size() > MAX_KEY_BYTES) {
+            throw new IllegalArgumentException("the key is too long: " + key.size() + " bytes");
+        }
+        String path = key.toStringUtf8().substring(prefix.length());
+        String[] names = path.split("/", -1);
         if (names.length != 4) {
             throw new IllegalArgumentException(
                     "the key has " + names.length + " path segments instead of 4 (NAMESPACE/GROUP/SERVICE/ID)");
         }
-        return new InstanceKey(unescape(names[0]), unescape(names[1]), unescape(names[2]), unescape(names[3]));
+        InstanceKey parsed =
+                new InstanceKey(unescape(names[0]), unescape(names[1]), unescape(names[2]), unescape(names[3]));
+        // A second spelling of a key could replace or remove the instance of the first.
+        if (!parsed.path().equals(path) || !key.isValidUtf8()) {
+            throw new IllegalArgumentException(
+                    "the key must be UTF-8, with the service name in lower case and each % escaped as %25");
+        }
+        return parsed;
     }
 
     /** All keys of instances. */

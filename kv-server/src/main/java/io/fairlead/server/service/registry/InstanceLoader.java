@@ -2,65 +2,96 @@ package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.kv.proto.RangeResponse;
-import io.fairlead.kv.proto.ResponseHeader;
+import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.RefusedException;
+import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads instances and their events from the store, at the current or an earlier revision. */
 final class InstanceLoader {
-    private static final Logger LOG = LoggerFactory.getLogger(InstanceLoader.class);
-    private static final int PAGE_BYTES = 4 << 20;
+    private static final String KIND = "instance";
+    private static final int EVENT_OVERHEAD_BYTES = 512;
 
     private InstanceLoader() {}
 
     /**
-     * All instances at a revision.
+     * The instances at a revision.
      *
-     * @param snapshot the instances
-     * @param revision the store revision at which they were read
+     * @param snapshot null if they did not fit
+     * @param heapBytes their size, see {@link HeapSizes}
      */
-    record LoadResult(RegistrySnapshot snapshot, long revision) {}
+    record LoadResult(@Nullable RegistrySnapshot snapshot, long heapBytes, long revision) {}
 
     /**
-     * Reads all instances, in pages of a few megabytes. This is a long read.
+     * Reads the instances of a range. This is a long read.
      *
-     * @param revision the revision to read at; 0 for the newest
+     * @param known its instances are shared instead of being parsed again, where they are the same
+     * @param fits is given the memory that is used in addition to {@code known}. Once it returns false, the instances
+     *     are only measured.
      * @throws RefusedException if the revision is compacted or in the future
      */
-    static LoadResult loadAll(KvStore store, long revision) {
-        RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(RegistrySnapshot.EMPTY);
-        ByteString from = ByteString.copyFrom(InstanceKey.all().from());
-        ByteString to = ByteString.copyFrom(InstanceKey.all().to());
-        long at = revision;
-        while (true) {
-            RangeRequest page = RangeRequest.newBuilder()
-                    .setKey(from)
-                    .setRangeEnd(to)
-                    .setRevision(at)
-                    .build();
-            KvResult result = RefusedException.throwIfError(store.page(page, PAGE_BYTES));
-            at = at == 0 ? result.revision() : at;
-            RangeResponse response = result.toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
-            for (KeyValue keyValue : response.getKvsList()) {
-                add(builder, keyValue);
+    static LoadResult load(KvStore store, KeyRange range, long revision, RegistrySnapshot known, LongPredicate fits) {
+        Load load = new Load(known, fits);
+        StoreOps.scan(store, range, revision, load::add);
+        RegistrySnapshot.Builder builder = load.builder;
+        if (builder == null) {
+            return new LoadResult(null, load.heapBytes, revision);
+        }
+        builder.advanceTo(revision);
+        return new LoadResult(builder.build(), load.heapBytes, revision);
+    }
+
+    private static final class Load {
+        /** The place of a shared instance in the builder and in the new snapshot. */
+        private static final int REFERENCE_BYTES = 48;
+
+        private final RegistrySnapshot known;
+        private final LongPredicate fits;
+        private RegistrySnapshot.@Nullable Builder builder = new RegistrySnapshot.Builder(RegistrySnapshot.EMPTY);
+        private @Nullable ServiceKey lastService;
+        private long heapBytes;
+        private long additionalBytes;
+
+        Load(RegistrySnapshot known, LongPredicate fits) {
+            this.known = known;
+            this.fits = fits;
+        }
+
+        void add(KeyValue record) {
+            InstanceKey key = keyOrSkip(record);
+            if (key == null) {
+                return;
             }
-            if (!response.getMore()) {
-                builder.advanceTo(at);
-                return new LoadResult(builder.build(), at);
+            RegisteredInstance old = known.find(key);
+            boolean isShared = old != null && old.revision() == record.getModRevision();
+            RegisteredInstance instance = isShared ? old : readOrSkip(key, record);
+            if (instance == null) {
+                return;
             }
-            from = response.getKvs(response.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
+            ServiceKey service = ServiceKey.of(key);
+            long serviceBytes = service.equals(lastService) ? 0 : HeapSizes.of(service);
+            long instanceBytes = HeapSizes.of(instance);
+            lastService = service;
+            heapBytes += serviceBytes + instanceBytes;
+            additionalBytes += serviceBytes + (isShared ? REFERENCE_BYTES : instanceBytes);
+            if (builder == null || !fits.test(additionalBytes)) {
+                builder = null;
+            } else if (isShared) {
+                builder.addShared(key, instance);
+            } else {
+                builder.add(key, instance);
+            }
         }
     }
 
@@ -81,49 +112,16 @@ final class InstanceLoader {
         }
     }
 
-    private static void add(RegistrySnapshot.Builder builder, KeyValue keyValue) {
-        try {
-            InstanceKey key = InstanceKey.parse(keyValue.getKey());
-            builder.put(key, read(key, keyValue));
-        } catch (IllegalArgumentException e) {
-            LOG.warn(
-                    "ignoring a registry key that is not a valid instance: key={} cause={}",
-                    keyValue.getKey().toStringUtf8(),
-                    e.getMessage());
-        }
-    }
-
     /**
      * Converts a store event to a registry event; null if it is not about a valid instance.
      *
      * @param timeOf returns the time of a revision
      */
     static @Nullable RegistryEvent toRegistryEvent(Event event, LongUnaryOperator timeOf) {
-        KeyValue keyValue = event.getKv();
-        long revision = keyValue.getModRevision();
-        try {
-            InstanceKey key = InstanceKey.parse(keyValue.getKey());
-            RegisteredInstance before = event.hasPrevKv() ? read(key, event.getPrevKv()) : null;
-            if (event.getType() == Event.EventType.DELETE) {
-                return before == null
-                        ? null
-                        : new RegistryEvent(
-                                revision, timeOf.applyAsLong(revision), RegistryEvent.Kind.LEFT, before, before);
-            }
-            RegisteredInstance now = read(key, keyValue);
-            return new RegistryEvent(
-                    revision,
-                    now.instance().change().atMillis(),
-                    before == null ? RegistryEvent.Kind.REGISTERED : RegistryEvent.Kind.CHANGED,
-                    now,
-                    before);
-        } catch (IllegalArgumentException e) {
-            LOG.debug(
-                    "ignoring a registry key that is not a valid instance: key={}",
-                    keyValue.getKey().toStringUtf8(),
-                    e);
-            return null;
-        }
+        RegisteredInstance before = event.hasPrevKv() ? readOrSkip(event.getPrevKv()) : null;
+        RegisteredInstance after = event.getType() == Event.EventType.DELETE ? null : readOrSkip(event.getKv());
+        return RegistryEvent.of(
+                event, before, after, () -> timeOf.applyAsLong(event.getKv().getModRevision()));
     }
 
     /**
@@ -132,17 +130,49 @@ final class InstanceLoader {
      * @param limit the maximum number of events; the newest are returned
      */
     static List<RegistryEvent> readEvents(KvStore store, KeyRange range, long from, int limit) {
-        ArrayDeque<RegistryEvent> newest = new ArrayDeque<>();
+        ArrayDeque<Event> newest = new ArrayDeque<>();
+        AtomicLong bytes = new AtomicLong();
+        AtomicBoolean isCut = new AtomicBoolean();
         RefusedException.throwIfError(store.changes(range, from, true, event -> {
-            RegistryEvent one = toRegistryEvent(event, store::timeOf);
-            if (one != null) {
-                newest.add(one);
-                if (newest.size() > limit) {
-                    newest.remove();
-                }
+            newest.add(event);
+            bytes.addAndGet(sizeOf(event));
+            while (bytes.get() > RegistryLimits.HISTORY_BYTES.max() && newest.size() > 1) {
+                bytes.addAndGet(-sizeOf(newest.remove()));
+                isCut.set(true);
             }
         }));
-        return List.copyOf(newest);
+        List<RegistryEvent> events = new ArrayList<>();
+        while (events.size() < limit && !newest.isEmpty()) {
+            RegistryEvent one = toRegistryEvent(newest.removeLast(), store::timeOf);
+            if (one != null) {
+                events.add(one);
+            }
+        }
+        if (isCut.get() && events.size() < limit) {
+            RegistryLimits.HISTORY_BYTES.count();
+        }
+        Collections.reverse(events);
+        return events;
+    }
+
+    private static long sizeOf(Event event) {
+        return EVENT_OVERHEAD_BYTES + (long) event.getSerializedSize();
+    }
+
+    /** Parses the key of a record; null if it is malformed. */
+    static @Nullable InstanceKey keyOrSkip(KeyValue record) {
+        return MalformedRecords.parseOrSkip(KIND, record, any -> InstanceKey.parse(record.getKey()));
+    }
+
+    /** Parses a record; null if it is malformed. */
+    static @Nullable RegisteredInstance readOrSkip(KeyValue record) {
+        InstanceKey key = keyOrSkip(record);
+        return key == null ? null : readOrSkip(key, record);
+    }
+
+    /** Parses the value of a record; null if it is malformed. */
+    static @Nullable RegisteredInstance readOrSkip(InstanceKey key, KeyValue record) {
+        return MalformedRecords.parseOrSkip(KIND, record, any -> read(key, record));
     }
 
     /**
@@ -153,7 +183,7 @@ final class InstanceLoader {
     static RegisteredInstance read(InstanceKey key, KeyValue keyValue) {
         Instance instance = InstanceJson.read(keyValue.getValue().toByteArray());
         if (!instance.key().equals(key)) {
-            throw new IllegalArgumentException("the value belongs to another instance: " + instance.key());
+            throw new IllegalArgumentException("the value belongs to another instance");
         }
         return new RegisteredInstance(instance, keyValue.getLease(), keyValue.getModRevision());
     }

@@ -162,7 +162,8 @@ final class InstanceWriter {
             boolean retainsOverrides,
             Function<Instance, @Nullable Instance> last) {
         return run(key, fencingToken, stored -> {
-            Instance old = stored.instance();
+            RegisteredInstance record = stored.registered(); // A malformed one can be removed too.
+            Instance old = record == null ? null : record.instance();
             Instance after = old == null ? null : last.apply(old);
             boolean dropsRetained =
                     old == null && !retainsOverrides && !stored.retained().isEmpty();

@@ -5,13 +5,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,10 +21,11 @@ import java.util.zip.CRC32C;
  * <p><b>Threads:</b> any.
  */
 final class LoadBalancer {
-    private static final int MAX_SERVICES = 10_000;
+    private static final int CREDIT_BYTES = 96;
 
     private final ToLongFunction<InstanceKey> connections;
     private final Map<ServiceKey, RoundRobin> roundRobins = new ConcurrentHashMap<>();
+    private final AtomicLong roundRobinBytes = new AtomicLong();
 
     /** {@code connections} returns the connection count that an instance last reported. */
     LoadBalancer(ToLongFunction<InstanceKey> connections) {
@@ -83,15 +85,19 @@ final class LoadBalancer {
     }
 
     private RoundRobin roundRobinOf(ServiceKey key) {
-        if (roundRobins.size() > MAX_SERVICES) {
+        if (RegistryLimits.ROUND_ROBIN.isExceededBy(roundRobinBytes.get())) {
+            roundRobinBytes.set(0);
             roundRobins.clear(); // Bounds memory when services come and go; the rotations restart.
         }
-        return roundRobins.computeIfAbsent(key, service -> new RoundRobin());
+        return roundRobins.computeIfAbsent(key, service -> {
+            roundRobinBytes.addAndGet(HeapSizes.of(service));
+            return new RoundRobin();
+        });
     }
 
     private static List<RegisteredInstance> sortByCost(
             List<RegisteredInstance> instances, ToDoubleFunction<RegisteredInstance> cost) {
-        Map<RegisteredInstance, Double> costs = new HashMap<>();
+        IdentityHashMap<RegisteredInstance, Double> costs = new IdentityHashMap<>();
         instances.forEach(one -> costs.put(one, cost.applyAsDouble(one)));
         Collections.shuffle(instances, ThreadLocalRandom.current()); // so that equal ones take turns
         instances.sort(Comparator.comparing(costs::get));
@@ -122,9 +128,11 @@ final class LoadBalancer {
     }
 
     /** The round-robin state of one service. */
-    private static final class RoundRobin {
+    private final class RoundRobin {
         private int next;
-        private final Map<String, Double> credits = new HashMap<>();
+
+        /** By the fingerprint of the id, because the credits can outlive their instances. */
+        private Map<Long, Double> credits = Map.of();
 
         synchronized int next(int count) {
             next = (next + 1) % count;
@@ -136,17 +144,20 @@ final class LoadBalancer {
          * credit is selected and loses the total weight.
          */
         synchronized List<RegisteredInstance> weighted(List<RegisteredInstance> instances) {
-            credits.keySet()
-                    .retainAll(
-                            instances.stream().map(one -> one.instance().id()).collect(Collectors.toSet()));
+            Map<Long, Double> after = new HashMap<>();
+            IdentityHashMap<RegisteredInstance, Double> costs = new IdentityHashMap<>();
             double total = 0;
             for (RegisteredInstance one : instances) {
-                credits.merge(one.instance().id(), one.instance().weight(), Double::sum);
+                long id = Fingerprints.of(one.instance().id());
+                double credit = credits.getOrDefault(id, 0.0) + one.instance().weight();
+                after.put(id, credit);
+                costs.put(one, -credit);
                 total += one.instance().weight();
             }
-            instances.sort(Comparator.comparing((RegisteredInstance one) ->
-                    -credits.getOrDefault(one.instance().id(), 0.0)));
-            credits.merge(instances.get(0).instance().id(), -total, Double::sum);
+            instances.sort(Comparator.comparing(costs::get));
+            after.merge(Fingerprints.of(instances.get(0).instance().id()), -total, Double::sum);
+            roundRobinBytes.addAndGet((long) CREDIT_BYTES * (after.size() - credits.size()));
+            credits = after;
             return instances;
         }
     }

@@ -7,18 +7,22 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.RangeResponse;
+import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +30,16 @@ import org.slf4j.LoggerFactory;
  * Deletes the retained overrides of instances that have not returned. They cannot stay for ever: addresses and ids are reused. The
  * leader counts the time from when it first finds an instance missing, so a failover only prolongs it.
  *
- * <p><b>Threads:</b> its worker.
+ * <p><b>Threads:</b> its worker. Clocks are restarted on the watch thread, so that no events are queued.
  */
 final class OverrideRetention {
     private static final Logger LOG = LoggerFactory.getLogger(OverrideRetention.class);
     private static final int PAGE_KEYS = 1_000;
+    private static final int PAGE_BYTES = 64 << 10;
+
+    /** The time of further instances starts when the overrides of these have been deleted. */
+    private static final int MAX_MISSING = 20_000;
+
     private static final int SWEEPS_PER_RETENTION = 10;
 
     private final Replica replica;
@@ -38,10 +47,10 @@ final class OverrideRetention {
     private final Worker worker;
     private final long retentionNanos;
 
-    /** Since when each instance is missing, by the path in its key. */
-    private Map<String, Long> missingSince = new HashMap<>();
+    /** Since when each instance is missing, by the fingerprint of the path in its key. */
+    private volatile Map<Long, Long> missingSince = new ConcurrentHashMap<>();
 
-    private Map<String, Long> nextMissingSince = new HashMap<>();
+    private volatile Map<Long, Long> nextMissingSince = new ConcurrentHashMap<>();
     private volatile boolean hasMissing;
 
     OverrideRetention(Replica replica, RegistryCache cache, Worker worker, Duration retention) {
@@ -54,7 +63,7 @@ final class OverrideRetention {
     void start() {
         cache.addListener(events -> {
             if (hasMissing) {
-                worker.execute(() -> events.forEach(this::restartClock));
+                events.forEach(this::restartClock);
             }
         });
         schedule();
@@ -62,9 +71,9 @@ final class OverrideRetention {
 
     /** An instance can come and go between two sweeps. */
     private void restartClock(RegistryEvent event) {
-        String path = event.instance().instance().key().path();
-        missingSince.remove(path);
+        long path = Fingerprints.of(event.instance().instance().key().path());
         nextMissingSince.remove(path);
+        missingSince.remove(path);
     }
 
     private void schedule() {
@@ -78,7 +87,7 @@ final class OverrideRetention {
                             LOG.debug("cannot delete expired overrides", failure);
                         }
                         missingSince = nextMissingSince;
-                        nextMissingSince = new HashMap<>();
+                        nextMissingSince = new ConcurrentHashMap<>();
                         hasMissing = !missingSince.isEmpty();
                         schedule();
                     },
@@ -93,14 +102,15 @@ final class OverrideRetention {
                         Need.NOTHING,
                         Freshness.LOCAL,
                         Length.LONG,
-                        store -> StoreOps.read(store, range).getKvsList())
+                        store -> RefusedException.throwIfError(store.page(range.build(), PAGE_BYTES))
+                                .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser()))
                 .thenComposeAsync(
-                        page -> deleteExpired(term, page)
-                                .thenCompose(any -> page.size() < PAGE_KEYS
+                        page -> deleteExpired(term, page.getKvsList())
+                                .thenCompose(any -> !page.getMore()
                                         ? completedFuture(true)
                                         : sweep(
                                                 term,
-                                                range.setKey(page.get(PAGE_KEYS - 1)
+                                                range.setKey(page.getKvs(page.getKvsCount() - 1)
                                                         .getKey()
                                                         .concat(ByteString.copyFrom(new byte[1]))))),
                         worker::execute);
@@ -111,13 +121,19 @@ final class OverrideRetention {
         long now = replica.nanoTime();
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setTerm(term);
         for (KeyValue retained : page) {
-            String name = retained.getKey().toStringUtf8();
-            String path = name.substring(StoredInstance.OVERRIDES_PREFIX.length());
-            if (snapshot == null || isRegistered(snapshot, path)) {
+            InstanceKey key = MalformedRecords.parseOrSkip(
+                    "set of overrides",
+                    retained,
+                    any -> InstanceKey.parse(StoredInstance.OVERRIDES_PREFIX, retained.getKey()));
+            if (key == null || snapshot == null || snapshot.find(key) != null) {
                 continue;
             }
-            long since = missingSince.getOrDefault(path, now);
-            nextMissingSince.put(path, since);
+            String path = key.path();
+            String name = StoredInstance.OVERRIDES_PREFIX + path;
+            long since = missingSince.getOrDefault(Fingerprints.of(path), now);
+            if (nextMissingSince.size() < MAX_MISSING) {
+                nextMissingSince.put(Fingerprints.of(path), since);
+            }
             hasMissing = true;
             if (now - since >= retentionNanos) {
                 write.getTxnBuilder()
@@ -131,13 +147,5 @@ final class OverrideRetention {
         return write.hasTxn()
                 ? AtomicWrites.execute(replica, Caller.SERVER, write.build()).thenApply(any -> true)
                 : completedFuture(true);
-    }
-
-    private static boolean isRegistered(RegistrySnapshot snapshot, String path) {
-        try {
-            return snapshot.find(InstanceKey.parse(ByteString.copyFromUtf8(InstanceKey.KEY_PREFIX + path))) != null;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
     }
 }

@@ -40,9 +40,10 @@ public record Overrides(
     /** Fills in what JSON omits, and sorts so that equal values are stored as equal bytes. */
     public Overrides {
         reason = Objects.requireNonNullElse(reason, "");
-        metadata = InstanceBuilder.sorted(Objects.requireNonNullElse(metadata, Map.of()));
-        removedMetadata = Collections.unmodifiableSet(
-                new TreeSet<>(Objects.requireNonNullElse(removedMetadata, Set.<String>of())));
+        metadata = PackedMap.of(Objects.requireNonNullElse(metadata, Map.of()));
+        removedMetadata = removedMetadata == null || removedMetadata.isEmpty()
+                ? Set.of()
+                : Collections.unmodifiableSet(new TreeSet<>(removedMetadata));
     }
 
     /** Whether nothing is set. */
@@ -92,11 +93,18 @@ public record Overrides(
         return new Overrides(status, reason, draining, weight, zone, entries, hidden);
     }
 
+    boolean changesMetadata() {
+        return !metadata.isEmpty() || !removedMetadata.isEmpty();
+    }
+
     /** The values that clients see. The status override is applied by {@link Instance#effectiveStatus}. */
     ReportedValues applyTo(ReportedValues reported) {
-        Map<String, String> entries = new TreeMap<>(reported.metadata());
-        entries.keySet().removeAll(removedMetadata);
-        entries.putAll(metadata);
+        Map<String, String> entries = reported.metadata();
+        if (changesMetadata()) {
+            entries = new TreeMap<>(entries);
+            entries.keySet().removeAll(removedMetadata);
+            entries.putAll(metadata);
+        }
         return new ReportedValues(
                 draining ? InstanceStatus.DRAINING : reported.status(),
                 Objects.requireNonNullElse(weight, reported.weight()),

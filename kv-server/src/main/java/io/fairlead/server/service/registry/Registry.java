@@ -1,6 +1,7 @@
 package io.fairlead.server.service.registry;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.RegistryRules;
@@ -41,6 +42,7 @@ public final class Registry {
     private final ConnectionCountStore connectionCounts;
     private final LoadBalancer loadBalancer;
     private final Clock clock;
+    private final RegistryEventStream.LastBatch parsedEvents = new RegistryEventStream.LastBatch();
 
     /**
      * The registry in the store of {@code replica}.
@@ -103,7 +105,9 @@ public final class Registry {
     }
 
     private @Nullable Instance mergeRegistration(Caller caller, StoredInstance stored, @Nullable Instance reported) {
-        return reported == null ? null : RegistrationMerger.merge(stored, reported, change(caller, "registered"));
+        return reported == null
+                ? null
+                : RegistrationMerger.merge(stored, reported, change(caller, ChangeInfo.REGISTERED));
     }
 
     /**
@@ -113,7 +117,7 @@ public final class Registry {
      * @return whether the instance is known; if not, it has to register again
      */
     public CompletionStage<Boolean> renew(Caller caller, InstanceKey key) {
-        return localSnapshot()
+        return snapshotForWrite()
                 .thenCompose(snapshot -> renewUnchanged(caller, snapshot.find(key)))
                 .thenCompose(isDone -> isDone
                         ? CompletableFuture.completedFuture(true)
@@ -153,7 +157,7 @@ public final class Registry {
 
     /** Records an instance's connection count, for the least-connections policies. */
     public CompletionStage<Void> reportConnections(Caller caller, InstanceKey key, long connections) {
-        return localSnapshot().thenCompose(snapshot -> {
+        return snapshotForWrite().thenCompose(snapshot -> {
             RegisteredInstance known = snapshot.find(key);
             return known == null
                     ? CompletableFuture.completedFuture(null)
@@ -281,7 +285,7 @@ public final class Registry {
     /** Makes a write, and completes when {@link #snapshot} has it. */
     private CompletionStage<@Nullable RegisteredInstance> writeAndAwait(
             Supplier<CompletionStage<InstanceWriter.UpdateResult>> write) {
-        return localSnapshot()
+        return snapshotForWrite()
                 .thenCompose(any -> write.get())
                 .thenCompose(outcome -> awaitRevision(outcome.revision()).thenApply(any -> outcome.instance()));
     }
@@ -292,11 +296,18 @@ public final class Registry {
         return snapshot == null ? null : snapshot.find(key);
     }
 
+    /** Writes are computed from the store, so heartbeats and removals work even if the instances do not fit the heap. */
+    private CompletionStage<RegistrySnapshot> snapshotForWrite() {
+        return cache.isDropped() && replica.isWhole()
+                ? CompletableFuture.completedFuture(RegistrySnapshot.EMPTY)
+                : localSnapshot();
+    }
+
     /** This member's current snapshot. Fails while the member may be missing data. */
     private CompletionStage<RegistrySnapshot> localSnapshot() {
         RegistrySnapshot snapshot = cache.snapshot();
         if (snapshot == null || !replica.isWhole()) {
-            return CompletableFuture.failedFuture(replica.incomplete());
+            return CompletableFuture.failedFuture(cache.unavailable());
         }
         if (hasCaughtUp) {
             return CompletableFuture.completedFuture(snapshot);
@@ -332,14 +343,23 @@ public final class Registry {
                         .thenApply(snapshot -> new CurrentSnapshot(snapshot, Math.max(revision, snapshot.revision()))));
     }
 
-    /** All instances as they were at a revision. */
+    /** The instances of a range as they were at a revision. Those that have changed since must fit a response. */
     public CompletionStage<RegistrySnapshot> snapshotAt(Caller caller, KeyRange range, long revision) {
         return replica.read(
-                caller,
-                Need.reading(range),
-                Freshness.LOCAL,
-                Length.LONG,
-                store -> InstanceLoader.loadAll(store, revision).snapshot());
+                caller, Need.reading(range), Freshness.LOCAL, Length.LONG, store -> loadAt(store, range, revision));
+    }
+
+    private RegistrySnapshot loadAt(KvStore store, KeyRange range, long revision) {
+        RegistrySnapshot current = cache.snapshot();
+        if (current == null) {
+            throw cache.unavailable();
+        }
+        InstanceLoader.LoadResult past = InstanceLoader.load(
+                store, range, revision == 0 ? store.currentRevision() : revision, current, bytes -> {
+                    replica.memory().checkResponseSize(bytes);
+                    return true;
+                });
+        return Objects.requireNonNull(past.snapshot());
     }
 
     /** The newest revision at a point in time, with a precision of one second. */
@@ -376,7 +396,7 @@ public final class Registry {
     /** Streams the events of the instances in a range, starting at a revision; 0 for future events only. */
     public RegistryEventStream watch(
             Caller caller, KeyRange range, long fromRevision, RegistryEventStream.Listener listener) {
-        return new RegistryEventStream(replica, caller, range, fromRevision, listener);
+        return new RegistryEventStream(replica, parsedEvents, caller, range, fromRevision, listener);
     }
 
     /**

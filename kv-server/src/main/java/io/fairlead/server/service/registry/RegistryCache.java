@@ -2,6 +2,8 @@ package io.fairlead.server.service.registry;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
@@ -10,6 +12,7 @@ import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An in-memory cache of all instances in this member's store. It is loaded once and then kept current by a watch. It
- * writes nothing to the log.
+ * writes nothing to the log. While the instances exceed the {@link IndexAllowance}, it holds none of them.
  *
  * <p><b>Threads:</b> updated on the store's watch thread; its snapshots are immutable and may be read on any.
  */
@@ -43,7 +46,11 @@ final class RegistryCache implements WatchListener {
     /** How long a read waits for this cache to catch up with the store. */
     private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
+    /** A larger revision, such as the deletion of all instances, is applied in parts. */
+    private static final int MAX_BATCH_BYTES = 4 << 20;
+
     private final Replica replica;
+    private final IndexAllowance.Index index;
     private final Clock clock;
     private final Worker worker;
     private final SelfPreservation selfPreservation;
@@ -52,6 +59,7 @@ final class RegistryCache implements WatchListener {
     private final WatchStream stream;
     private volatile @Nullable State state;
     private volatile boolean isWatching;
+    private volatile boolean isLoading;
 
     /**
      * A snapshot and the store revision up to which it is complete, in one object so that readers see a matching pair.
@@ -66,44 +74,80 @@ final class RegistryCache implements WatchListener {
         this.clock = clock;
         this.worker = worker;
         this.selfPreservation = selfPreservation;
+        this.index = replica.indexes().add("service registry", InstanceKey.KEY_PREFIX, new GrowthEstimator());
         this.stream = replica.watch(Caller.SERVER, this);
         load();
-        worker.execute(this::failOverdue);
+        worker.execute(this::tick);
     }
 
-    private void failOverdue() {
+    /** Fails the reads that have waited too long, and tries to load a dropped cache again. */
+    void tick() {
         long now = replica.nanoTime();
         waiters.removeIf(one -> now - one.deadlineNanos >= 0
                 && (tryComplete(one)
                         || one.future.completeExceptionally(ReplicaException.readTimedOut("the registry"))));
-        worker.schedule(RETRY_NANOS, this::failOverdue);
+        if (!isLoading && index.isLoadDue(replica.revision(), now)) {
+            load();
+        }
+        worker.schedule(RETRY_NANOS, this::tick);
     }
 
     private void load() {
-        var unused = replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.LONG,
-                        store -> InstanceLoader.loadAll(store, 0))
-                .handle((all, failure) -> {
-                    if (failure != null) {
-                        LOG.warn("cannot load the registry yet; will retry: cause={}", failure.toString());
-                        worker.schedule(RETRY_NANOS, this::load);
-                        return false;
-                    }
-                    selfPreservation.onLoaded((int) all.snapshot()
-                            .instances()
-                            .filter(one -> one.lease() != 0)
-                            .count());
-                    publish(all.snapshot(), all.revision());
-                    stream.create(WatchSpec.of(InstanceKey.all(), all.revision() + 1));
-                    return true;
+        isLoading = true;
+        var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::loadFrom)
+                .exceptionally(failure -> {
+                    LOG.warn("cannot load the registry yet; will retry: cause={}", failure.toString());
+                    worker.schedule(RETRY_NANOS, this::load);
+                    return false;
                 });
     }
 
+    private boolean loadFrom(KvStore store) {
+        long startNanos = replica.nanoTime();
+        State before = state;
+        RegistrySnapshot known = before == null ? RegistrySnapshot.EMPTY : before.snapshot;
+        boolean mayFit = index.mayFit();
+        InstanceLoader.LoadResult all = InstanceLoader.load(
+                store,
+                InstanceKey.all(),
+                store.currentRevision(),
+                known,
+                bytes -> mayFit && index.tryHold(known.heapBytes() + bytes));
+        RegistrySnapshot snapshot = all.snapshot();
+        if (snapshot == null || !index.tryHold(all.heapBytes())) {
+            drop(all.heapBytes(), all.revision(), startNanos);
+        } else {
+            selfPreservation.onLoaded(
+                    (int) snapshot.instances().filter(one -> one.lease() != 0).count());
+            publish(snapshot, all.revision());
+            stream.create(
+                    new WatchSpec(InstanceKey.all(), all.revision() + 1, false, true, true, MAX_BATCH_BYTES, false));
+        }
+        isLoading = false;
+        return true;
+    }
+
+    private void drop(long heapBytes, long revision, long startNanos) {
+        isWatching = false;
+        state = null;
+        selfPreservation.onUnloaded();
+        index.drop(heapBytes, revision, startNanos, replica.nanoTime());
+        waiters.removeIf(this::tryComplete);
+    }
+
+    /** Whether the instances are not kept because they do not fit the heap. */
+    boolean isDropped() {
+        return index.isDropped();
+    }
+
+    /** The error for a request that needs a snapshot while there is none. */
+    RuntimeException unavailable() {
+        return index.isDropped() ? index.unavailable() : replica.incomplete();
+    }
+
     /** The current snapshot; null until the instances are loaded and the watch has started. */
-    @Nullable RegistrySnapshot snapshot() {
+    @Nullable
+    RegistrySnapshot snapshot() {
         State now = state;
         return isWatching && now != null ? now.snapshot : null;
     }
@@ -143,6 +187,7 @@ final class RegistryCache implements WatchListener {
 
     private void publish(RegistrySnapshot next, long revision) {
         state = new State(next, revision);
+        index.markCurrent(revision);
         waiters.removeIf(this::tryComplete);
     }
 
@@ -150,12 +195,17 @@ final class RegistryCache implements WatchListener {
         State now = state;
         if (now != null && one.condition.test(now)) {
             one.future.complete(now.snapshot);
+        } else if (now == null && index.isDropped()) {
+            one.future.completeExceptionally(index.unavailable());
         }
         return one.future.isDone();
     }
 
     @Override
     public void changed(long watchId, WatchEvents events) {
+        if (!isWatching) {
+            return; // The watch of a dropped cache is being cancelled.
+        }
         State before = requireNonNull(state);
         RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(before.snapshot);
         List<RegistryEvent> registryEvents = new ArrayList<>();
@@ -166,6 +216,11 @@ final class RegistryCache implements WatchListener {
             }
         }
         RegistrySnapshot next = builder.build();
+        if (!index.tryHold(next.heapBytes())) {
+            stream.cancel(watchId);
+            drop(next.heapBytes(), 0, replica.nanoTime());
+            return;
+        }
         publish(next, Math.max(before.revision, events.isCut() ? 0 : events.revision()));
 
         if (!registryEvents.isEmpty()) {
@@ -175,41 +230,31 @@ final class RegistryCache implements WatchListener {
 
     private @Nullable RegistryEvent apply(Event event, RegistrySnapshot.Builder builder) {
         KeyValue keyValue = event.getKv();
-        try {
-            InstanceKey key = InstanceKey.parse(keyValue.getKey());
-            RegisteredInstance before = builder.remove(key, keyValue.getModRevision());
-            selfPreservation.adjustLeaseCount(before == null || before.lease() == 0 ? 0 : -1);
-            if (event.getType() == Event.EventType.DELETE) {
-                return before == null
-                        ? null
-                        : new RegistryEvent(
-                                keyValue.getModRevision(), clock.millis(), RegistryEvent.Kind.LEFT, before, before);
-            }
-            RegisteredInstance now = InstanceLoader.read(key, keyValue);
-            builder.put(key, now);
-            selfPreservation.adjustLeaseCount(now.lease() == 0 ? 0 : 1);
-            if (before == null) {
-                selfPreservation.onRegistered(now.instance());
-            }
-            return new RegistryEvent(
-                    now.revision(),
-                    now.instance().change().atMillis(),
-                    before == null ? RegistryEvent.Kind.REGISTERED : RegistryEvent.Kind.CHANGED,
-                    now,
-                    before);
-        } catch (IllegalArgumentException e) {
-            LOG.warn(
-                    "ignoring a registry key that is not a valid instance: key={} cause={}",
-                    keyValue.getKey().toStringUtf8(),
-                    e.getMessage());
+        boolean isDeleted = event.getType() == Event.EventType.DELETE;
+        InstanceKey key = isDeleted ? InstanceKey.parseOrNull(keyValue.getKey()) : InstanceLoader.keyOrSkip(keyValue);
+        if (key == null) {
             return null;
         }
+        RegisteredInstance before = builder.remove(key, keyValue.getModRevision());
+        RegisteredInstance parsed = isDeleted ? null : InstanceLoader.readOrSkip(key, keyValue);
+        RegisteredInstance after = parsed == null ? null : builder.add(key, parsed);
+        selfPreservation.adjustLeaseCount(leaseCount(after) - leaseCount(before));
+        if (before == null && after != null) {
+            selfPreservation.onRegistered(after.instance());
+        }
+        return RegistryEvent.of(event, before, after, clock::millis);
+    }
+
+    private static int leaseCount(@Nullable RegisteredInstance instance) {
+        return instance == null || instance.lease() == 0 ? 0 : 1;
     }
 
     /** Reloads the cache, because the revisions that the watch needs have been compacted. */
     @Override
     public void compacted(long watchId, long compactedRevision) {
-        load();
+        if (isWatching) {
+            load();
+        }
     }
 
     @Override
@@ -236,7 +281,36 @@ final class RegistryCache implements WatchListener {
 
     @Override
     public void progress(long watchId, long revision) {
-        State before = requireNonNull(state);
-        publish(before.snapshot, Math.max(before.revision, revision));
+        State before = state;
+        if (isWatching && before != null) {
+            publish(before.snapshot, Math.max(before.revision, revision));
+        }
+    }
+
+    private final class GrowthEstimator implements IndexAllowance.Estimator {
+        /** Larger values are not parsed on the caller's thread. */
+        private static final int MAX_PARSED_BYTES = 256 << 10;
+
+        @Override
+        public long maxGrowth(ByteString key, ByteString value) {
+            return HeapSizes.ofUnparsed(key, value);
+        }
+
+        @Override
+        public long growth(ByteString key, ByteString value) {
+            RegistrySnapshot snapshot = snapshot();
+            try {
+                RegisteredInstance old = snapshot == null ? null : snapshot.find(InstanceKey.parse(key));
+                if (old == null) {
+                    return maxGrowth(key, value);
+                }
+                long bytes = value.size() > MAX_PARSED_BYTES
+                        ? value.size()
+                        : HeapSizes.of(new RegisteredInstance(InstanceJson.read(value.toByteArray()), old.lease(), 0));
+                return bytes - HeapSizes.of(old);
+            } catch (IllegalArgumentException e) {
+                return 0; // A malformed record is not kept.
+            }
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.fairlead.server.service.registry;
 
+import io.fairlead.kv.proto.Event;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,32 @@ public record RegistryEvent(
 
     /** The prefix of the last change's reason if an instance was removed explicitly instead of expiring. */
     static final String DEREGISTRATION_PREFIX = "left: ";
+
+    /**
+     * The event for a change of an instance's key; null if it held no valid instance before or after.
+     *
+     * @param after null if the key was deleted, or overwritten with something that is not an instance
+     */
+    static @Nullable RegistryEvent of(
+            Event event, @Nullable RegisteredInstance before, @Nullable RegisteredInstance after, LongSupplier millis) {
+        long revision = event.getKv().getModRevision();
+        if (after != null) {
+            Kind kind = before == null ? Kind.REGISTERED : Kind.CHANGED;
+            return new RegistryEvent(revision, after.instance().change().atMillis(), kind, after, before);
+        }
+        if (before == null) {
+            return null;
+        }
+        long atMillis = millis.getAsLong();
+        RegisteredInstance last = before;
+        if (event.getType() != Event.EventType.DELETE) {
+            ChangeInfo change =
+                    new ChangeInfo(atMillis, DEREGISTRATION_PREFIX + "overwritten by a malformed record", "");
+            last = new RegisteredInstance(
+                    before.instance().toBuilder().change(change).build(), before.lease(), before.revision());
+        }
+        return new RegistryEvent(revision, atMillis, Kind.LEFT, last, before);
+    }
 
     /** The human-readable reason for the event. */
     public String reason() {

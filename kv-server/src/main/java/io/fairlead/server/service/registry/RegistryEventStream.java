@@ -3,7 +3,6 @@ package io.fairlead.server.service.registry;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
@@ -13,8 +12,9 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
-import java.util.ArrayList;
+import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistryEventStream implements AutoCloseable {
     private final Replica replica;
+    private final LastBatch lastBatch;
     private final Listener listener;
     private final WatchStream stream;
 
@@ -40,8 +41,16 @@ public final class RegistryEventStream implements AutoCloseable {
         void onError(RuntimeException reason);
     }
 
-    RegistryEventStream(Replica replica, Caller caller, KeyRange range, long fromRevision, Listener listener) {
+    /** Lets the streams that receive the same batch parse it once. <b>Threads:</b> the watch thread. */
+    static final class LastBatch {
+        private WeakReference<@Nullable WatchEvents> source = new WeakReference<>(null);
+        private WeakReference<@Nullable List<RegistryEvent>> parsed = new WeakReference<>(null);
+    }
+
+    RegistryEventStream(
+            Replica replica, LastBatch lastBatch, Caller caller, KeyRange range, long fromRevision, Listener listener) {
         this.replica = replica;
+        this.lastBatch = lastBatch;
         this.listener = listener;
         this.stream = replica.watch(caller, new WatchForwarder());
         stream.create(new WatchSpec(range, fromRevision, true, true, true, 0, false));
@@ -65,12 +74,14 @@ public final class RegistryEventStream implements AutoCloseable {
 
         @Override
         public void changed(long watchId, WatchEvents events) {
-            List<RegistryEvent> registryEvents = new ArrayList<>();
-            for (Event event : events.events()) {
-                RegistryEvent one = InstanceLoader.toRegistryEvent(event, RegistryEventStream.this::timeOf);
-                if (one != null) {
-                    registryEvents.add(one);
-                }
+            List<RegistryEvent> registryEvents = events.equals(lastBatch.source.get()) ? lastBatch.parsed.get() : null;
+            if (registryEvents == null) {
+                registryEvents = events.events().stream()
+                        .map(event -> InstanceLoader.toRegistryEvent(event, RegistryEventStream.this::timeOf))
+                        .filter(Objects::nonNull)
+                        .toList();
+                lastBatch.source = new WeakReference<>(events);
+                lastBatch.parsed = new WeakReference<>(registryEvents);
             }
             if (!registryEvents.isEmpty()) {
                 listener.onEvents(registryEvents);
@@ -117,7 +128,8 @@ public final class RegistryEventStream implements AutoCloseable {
     }
 
     private long timeOf(long revision) {
-        @Nullable Long time = replica.read(
+        @Nullable
+        Long time = replica.read(
                         Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> store.timeOf(revision))
                 .toCompletableFuture()
                 .getNow(0L);

@@ -9,7 +9,10 @@ public final class RegistryLimits {
     public static final LimitGroup GROUP = new LimitGroup("Service registry");
 
     static final Limit NAME = GROUP.number(
-            "registry_name_characters", "Length of a namespace, group, service name or instance ID", 1024, "characters");
+            "registry_name_characters",
+            "Length of a namespace, group, service name or instance ID",
+            1024,
+            "characters");
     static final Limit WEIGHT = GROUP.number("registry_weight", "Weight of an instance", 1_000_000, "");
     static final Limit CHECK_SECONDS = GROUP.number(
             "registry_check_seconds", "Interval or timeout of a health check", 3600, "s", "Longer ones are shortened.");
@@ -22,7 +25,10 @@ public final class RegistryLimits {
 
     /** What a gRPC health probe reads from an instance. */
     public static final Limit PROBE_RESPONSE = GROUP.bytes(
-            "registry_probe_response_bytes", "Size of the response to a gRPC health probe", 4 << 10, "The probe fails.");
+            "registry_probe_response_bytes",
+            "Size of the response to a gRPC health probe",
+            4 << 10,
+            "The probe fails.");
 
     /** The {@code count} of a request to resolve a service. */
     public static final Limit RESOLVED_INSTANCES =
@@ -37,6 +43,17 @@ public final class RegistryLimits {
             "Memory for one page of the event history",
             8 << 20,
             "Older events are left out.");
+
+    static final Limit LOADS = GROUP.variable(
+            "registry_load_bytes",
+            "Memory for the connection counts of instances",
+            "1/8 of the memory for instances and znodes",
+            "Further instances count as having no connections.");
+    static final Limit ROUND_ROBIN = GROUP.bytes(
+            "registry_round_robin_bytes",
+            "Memory for the state of round-robin policies",
+            8 << 20,
+            "The rotations restart.");
 
     private RegistryLimits() {}
 }

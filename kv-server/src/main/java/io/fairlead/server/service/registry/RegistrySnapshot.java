@@ -1,7 +1,10 @@
 package io.fairlead.server.service.registry;
 
 import io.fairlead.kv.RestoredRevisions;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,14 +16,33 @@ import org.jspecify.annotations.Nullable;
 
 /** All instances at one revision. Immutable, so a reader never sees a partial change. */
 public final class RegistrySnapshot {
-    static final RegistrySnapshot EMPTY = new RegistrySnapshot(0, Map.of());
+    /** A change copies only the shards of the services that it concerns. */
+    private static final int SHARDS = 128;
+
+    static final RegistrySnapshot EMPTY = new RegistrySnapshot(0, Collections.nCopies(SHARDS, Map.of()), 0);
 
     private final long revision;
-    private final Map<ServiceKey, Service> services;
+    private final List<Map<ServiceKey, Service>> shards;
+    private final long heapBytes;
 
-    private RegistrySnapshot(long revision, Map<ServiceKey, Service> services) {
+    private RegistrySnapshot(long revision, List<Map<ServiceKey, Service>> shards, long heapBytes) {
         this.revision = revision;
-        this.services = services;
+        this.shards = shards;
+        this.heapBytes = heapBytes;
+    }
+
+    /** Uses other bits of the hash than the maps do. */
+    private static int shardOf(ServiceKey key) {
+        return ((key.hashCode() * 0x9E37_79B9) >>> 16) % SHARDS;
+    }
+
+    private Stream<Service> unsortedServices() {
+        return shards.stream().flatMap(shard -> shard.values().stream());
+    }
+
+    /** See {@link HeapSizes}. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     /** The revision that this snapshot reflects. */
@@ -35,65 +57,86 @@ public final class RegistrySnapshot {
 
     /** The services, ordered by namespace and name. */
     public List<Service> services() {
-        return services.values().stream()
-                .sorted(Comparator.comparing(Service::key))
-                .toList();
+        return unsortedServices().sorted(Comparator.comparing(Service::key)).toList();
     }
 
     /** How many services there are. */
     public int size() {
-        return services.size();
+        return shards.stream().mapToInt(Map::size).sum();
     }
 
     /** A service; null if it has no instances. */
     public @Nullable Service find(ServiceKey key) {
-        return services.get(key);
+        return shards.get(shardOf(key)).get(key);
     }
 
     /** An instance; null if there is none. */
     public @Nullable RegisteredInstance find(InstanceKey key) {
-        Service service = services.get(ServiceKey.of(key));
+        Service service = find(ServiceKey.of(key));
         return service == null ? null : service.find(key.id());
     }
 
     /** The instances of a service, by id. */
     public Collection<RegisteredInstance> instances(ServiceKey key) {
-        Service service = services.get(key);
+        Service service = find(key);
         return service == null ? List.of() : service.instances();
     }
 
     /** All instances, in no order. */
     public Stream<RegisteredInstance> instances() {
-        return services.values().stream().flatMap(service -> service.instances().stream());
+        return unsortedServices().flatMap(service -> service.instances().stream());
     }
 
     /** Builds the next snapshot from an existing one, sharing the unmodified services. <b>Threads:</b> one. */
     static final class Builder {
-        private final Map<ServiceKey, Service> services;
-        private final Map<ServiceKey, SortedMap<String, RegisteredInstance>> modified = new HashMap<>();
+        private final RegistrySnapshot before;
+        private final Map<ServiceKey, Changes> modified = new HashMap<>();
         private long revision;
+        private long heapBytes;
+
+        /** The new values of a service's instances; null for those that are removed. */
+        private record Changes(Service before, SortedMap<String, @Nullable RegisteredInstance> byId) {}
 
         Builder(RegistrySnapshot before) {
-            services = new HashMap<>(before.services);
+            this.before = before;
             revision = before.revision;
+            heapBytes = before.heapBytes;
         }
 
-        private SortedMap<String, RegisteredInstance> mutableInstances(InstanceKey key) {
-            return modified.computeIfAbsent(ServiceKey.of(key), service -> {
-                Service before = services.get(service);
-                return before == null ? new TreeMap<>() : before.copyOfInstances();
+        private Changes changesOf(InstanceKey key) {
+            return modified.computeIfAbsent(ServiceKey.of(key), name -> {
+                Service service = before.find(name);
+                heapBytes += service == null ? HeapSizes.of(name) : 0;
+                return new Changes(service == null ? new Service(name, List.of()) : service, new TreeMap<>());
             });
         }
 
-        void put(InstanceKey key, RegisteredInstance instance) {
+        /** Adds an instance that was just parsed and is not in the snapshot. Returns the copy that is kept. */
+        RegisteredInstance add(InstanceKey key, RegisteredInstance parsed) {
+            Instance compact =
+                    parsed.instance().sharingNames(changesOf(key).before.key());
+            RegisteredInstance kept = new RegisteredInstance(compact, parsed.lease(), parsed.revision());
+            addShared(key, kept);
+            return kept;
+        }
+
+        /** Adds an instance of another snapshot. */
+        void addShared(InstanceKey key, RegisteredInstance instance) {
             revision = Math.max(revision, instance.revision());
-            mutableInstances(key).put(key.id(), instance);
+            changesOf(key).byId.put(instance.instance().id(), instance);
+            heapBytes += HeapSizes.of(instance);
         }
 
         /** Removes an instance. Returns its previous value, or null if there was none. */
-        @Nullable RegisteredInstance remove(InstanceKey key, long atRevision) {
+        @Nullable
+        RegisteredInstance remove(InstanceKey key, long atRevision) {
             revision = Math.max(revision, atRevision);
-            return mutableInstances(key).remove(key.id());
+            Changes changes = changesOf(key);
+            RegisteredInstance old =
+                    changes.byId.containsKey(key.id()) ? changes.byId.get(key.id()) : changes.before.find(key.id());
+            changes.byId.put(key.id(), null);
+            heapBytes -= HeapSizes.of(old);
+            return old;
         }
 
         /** Records that there are no other changes up to this revision. */
@@ -102,14 +145,24 @@ public final class RegistrySnapshot {
         }
 
         RegistrySnapshot build() {
-            modified.forEach((key, instances) -> {
-                if (instances.isEmpty()) {
-                    services.remove(key);
-                } else {
-                    services.put(key, new Service(key, instances));
+            List<Map<ServiceKey, Service>> shards = new ArrayList<>(before.shards);
+            BitSet copied = new BitSet(SHARDS);
+            long bytes = heapBytes;
+            for (Changes changes : modified.values()) {
+                Service service = changes.before.with(changes.byId);
+                int shard = shardOf(service.key());
+                if (!copied.get(shard)) {
+                    copied.set(shard);
+                    shards.set(shard, new HashMap<>(shards.get(shard)));
                 }
-            });
-            return new RegistrySnapshot(revision, services);
+                if (service.instances().isEmpty()) {
+                    shards.get(shard).remove(service.key());
+                    bytes -= HeapSizes.of(service.key());
+                } else {
+                    shards.get(shard).put(service.key(), service);
+                }
+            }
+            return new RegistrySnapshot(revision, shards, bytes);
         }
     }
 }

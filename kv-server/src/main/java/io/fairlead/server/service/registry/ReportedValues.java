@@ -21,6 +21,6 @@ public record ReportedValues(InstanceStatus status, double weight, String zone, 
         Instance.checkWeight(weight);
         status = Objects.requireNonNullElse(status, InstanceStatus.UP);
         zone = Objects.requireNonNullElse(zone, "");
-        metadata = InstanceBuilder.sorted(Objects.requireNonNullElse(metadata, Map.of()));
+        metadata = PackedMap.of(Objects.requireNonNullElse(metadata, Map.of()));
     }
 }

@@ -22,7 +22,7 @@ final class RestartDetector {
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** By service and host, least recent first. */
-    private final Map<String, Host> hosts = new LinkedHashMap<>();
+    private final Map<Long, Host> hosts = new LinkedHashMap<>();
 
     private @Nullable Long leaderSinceNanos;
 
@@ -33,10 +33,12 @@ final class RestartDetector {
         long restartedNanos;
 
         /** The process of the newest instance, if that has expired. */
-        @Nullable String lostProcess;
+        @Nullable
+        Long lostProcess;
 
         /** The process that the newest instance continues, because it registered after that one had expired. */
-        @Nullable String continuedProcess;
+        @Nullable
+        Long continuedProcess;
     }
 
     /** Notes a new instance. */
@@ -44,7 +46,7 @@ final class RestartDetector {
         if (instance.ttlSeconds() == 0 || instance.primaryPort() == 0) {
             return;
         }
-        String name = serviceAndHost(instance);
+        long name = serviceAndHost(instance);
         Host host = hosts.remove(name);
         if (host == null) {
             host = new Host();
@@ -68,12 +70,12 @@ final class RestartDetector {
     }
 
     /** Identifies the process of an instance whose time to live has just ended. */
-    String processOf(Instance instance, long now) {
+    long processOf(Instance instance, long now) {
         if (instance.primaryPort() == 0) {
-            return instance.key().path();
+            return Fingerprints.of(instance.key().path());
         }
-        String name = serviceAndHost(instance);
-        String address = name + "\n" + instance.primaryPort();
+        long name = serviceAndHost(instance);
+        long address = Fingerprints.of(name + "\n" + instance.primaryPort());
         Host host = hosts.get(name);
         if (host == null) {
             return address;
@@ -92,7 +94,8 @@ final class RestartDetector {
         return elected != null && now - ttl - elected < ELECTION_NANOS ? elected - ELECTION_NANOS - ttl : now - ttl;
     }
 
-    private static String serviceAndHost(Instance instance) {
-        return String.join("\n", instance.namespace(), instance.group(), instance.service(), instance.host());
+    private static long serviceAndHost(Instance instance) {
+        return Fingerprints.of(
+                String.join("\n", instance.namespace(), instance.group(), instance.service(), instance.host()));
     }
 }

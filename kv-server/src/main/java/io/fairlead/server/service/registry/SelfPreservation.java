@@ -40,14 +40,14 @@ public final class SelfPreservation implements LeaseBrake {
     private final ArrayDeque<Loss> expired = new ArrayDeque<>();
 
     /** How many entries of the two collections above each process has. */
-    private final Map<String, Integer> lostProcesses = new HashMap<>();
+    private final Map<Long, Integer> lostProcesses = new HashMap<>();
 
     private int leaseCount = NOT_LOADED;
     private @Nullable Period active;
     private @Nullable Period inherited;
     private long releasedUntilNanos;
 
-    private record Loss(String process, long atNanos) {}
+    private record Loss(long process, long atNanos) {}
 
     private record Period(long sinceNanos, long sinceMillis) {}
 
@@ -114,6 +114,11 @@ public final class SelfPreservation implements LeaseBrake {
     /** The registry was read, and has this many instances with a lease. */
     synchronized void onLoaded(int count) {
         leaseCount = count;
+    }
+
+    /** The registry does not fit the heap. Some heartbeats are rejected until it does, so no instance may expire. */
+    synchronized void onUnloaded() {
+        leaseCount = NOT_LOADED;
     }
 
     /** The number of instances with a lease has changed. */

@@ -13,6 +13,7 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -22,6 +23,7 @@ import io.fairlead.server.replica.StoreOps;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,8 @@ final class SelfPreservationFlag {
 
     /** A new leader gives held leases a few more seconds. The key stays until they can be overdue again. */
     private static final int INHERITED_TICKS = 15;
+
+    private static final int MAX_VALUE_BYTES = 1024;
 
     private final Replica replica;
     private final SelfPreservation selfPreservation;
@@ -105,14 +109,32 @@ final class SelfPreservationFlag {
     }
 
     private void inherit(KeyValue flag) {
-        try {
-            JsonNode json = Json.MAPPER.readTree(flag.getValue().toStringUtf8());
+        JsonNode json = parseOrSkip(flag);
+        if (json != null) {
             selfPreservation.inherit(
                     json.path("sinceMillis").asLong(),
                     json.path("activeSeconds").asLong());
             inheritedTicks = INHERITED_TICKS;
+        }
+    }
+
+    private static @Nullable JsonNode parseOrSkip(KeyValue flag) {
+        return MalformedRecords.parseOrSkip("self-preservation state", flag, SelfPreservationFlag::parse);
+    }
+
+    private static JsonNode parse(KeyValue flag) {
+        if (flag.getValue().size() > MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException("the value is too long");
+        }
+        try {
+            JsonNode json = Json.MAPPER.readTree(flag.getValue().toStringUtf8());
+            long seconds = json.path("activeSeconds").asLong();
+            if (!json.isObject() || seconds < 0 || seconds > Integer.MAX_VALUE) {
+                throw new IllegalArgumentException("the value is not a JSON object with a valid 'activeSeconds'");
+            }
+            return json;
         } catch (JsonProcessingException e) {
-            LOG.warn("ignoring an invalid self-preservation state: key={}", KEY);
+            throw new IllegalArgumentException("the value is not JSON", e);
         }
     }
 
@@ -164,7 +186,7 @@ final class SelfPreservationFlag {
     /** The published state as JSON; empty while self-preservation is inactive. */
     static CompletionStage<Optional<String>> readState(Replica replica, Caller caller) {
         return read(replica, caller, Freshness.LOCAL)
-                .thenApply(flag -> flag.map(found -> found.getValue().toStringUtf8()));
+                .thenApply(flag -> flag.map(SelfPreservationFlag::parseOrSkip).map(JsonNode::toString));
     }
 
     /** Makes the leader end self-preservation. */

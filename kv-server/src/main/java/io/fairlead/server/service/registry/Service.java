@@ -1,19 +1,24 @@
 package io.fairlead.server.service.registry;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A service and its instances at one revision. A service exists only while it has instances. Immutable. */
 public final class Service {
     private final ServiceKey key;
-    private final SortedMap<String, RegisteredInstance> instances;
 
-    Service(ServiceKey key, SortedMap<String, RegisteredInstance> instances) {
+    /** Sorted by id. */
+    private final RegisteredInstance[] instances;
+
+    Service(ServiceKey key, Collection<RegisteredInstance> sortedById) {
         this.key = key;
-        this.instances = instances;
+        this.instances = sortedById.toArray(RegisteredInstance[]::new);
     }
 
     /** The key that identifies this service. */
@@ -23,20 +28,53 @@ public final class Service {
 
     /** The service name, in the case that its first instance uses. */
     public String name() {
-        return instances.values().iterator().next().instance().service();
+        return instances[0].instance().service();
     }
 
     /** The instances, by id. */
     public Collection<RegisteredInstance> instances() {
-        return Collections.unmodifiableCollection(instances.values());
+        return Collections.unmodifiableList(Arrays.asList(instances));
     }
 
     /** An instance; null if there is none of this id. */
     public @Nullable RegisteredInstance find(String id) {
-        return instances.get(id);
+        int index = indexOf(id);
+        return index < 0 ? null : instances[index];
     }
 
-    SortedMap<String, RegisteredInstance> copyOfInstances() {
-        return new TreeMap<>(instances);
+    /** The position of an id, with the convention of {@link Arrays#binarySearch(int[], int)}. */
+    private int indexOf(String id) {
+        int low = 0;
+        int high = instances.length - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = instances[middle].instance().id().compareTo(id);
+            if (order == 0) {
+                return middle;
+            }
+            if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -low - 1;
+    }
+
+    /** The service after some changes, in which null removes an instance. */
+    Service with(SortedMap<String, @Nullable RegisteredInstance> changes) {
+        List<RegisteredInstance> before = Arrays.asList(instances);
+        List<RegisteredInstance> after = new ArrayList<>(instances.length + changes.size());
+        int copied = 0;
+        for (Map.Entry<String, @Nullable RegisteredInstance> change : changes.entrySet()) {
+            int index = indexOf(change.getKey());
+            after.addAll(before.subList(copied, index < 0 ? -index - 1 : index));
+            copied = index < 0 ? -index - 1 : index + 1;
+            if (change.getValue() != null) {
+                after.add(change.getValue());
+            }
+        }
+        after.addAll(before.subList(copied, instances.length));
+        return new Service(key, after);
     }
 }

@@ -13,11 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key which instance
  * @param registered its record; null if there is none
+ * @param isMalformed whether that is only a placeholder, because an etcd client has put something else there
  * @param retained the copy of its overrides
  * @param retainedRevision when that copy was written; 0 if there is none
  */
 record StoredInstance(
-        InstanceKey key, @Nullable RegisteredInstance registered, Overrides retained, long retainedRevision) {
+        InstanceKey key,
+        @Nullable RegisteredInstance registered,
+        boolean isMalformed,
+        Overrides retained,
+        long retainedRevision) {
     /** The prefix of the keys of retained overrides. */
     static final String OVERRIDES_PREFIX = "@sys/registry/overrides/";
 
@@ -25,10 +30,12 @@ record StoredInstance(
     static StoredInstance read(KvStore store, InstanceKey key) {
         KeyValue record = get(store, InstanceKey.KEY_PREFIX + key.path());
         KeyValue retained = get(store, OVERRIDES_PREFIX + key.path());
+        RegisteredInstance valid = record == null ? null : InstanceLoader.readOrSkip(record);
         return new StoredInstance(
                 key,
-                record == null ? null : parse(key, record),
-                retained == null ? Overrides.NONE : InstanceJson.readOverrides(retained.getValue()),
+                record == null || valid != null ? valid : placeholder(key, record),
+                record != null && valid == null,
+                retained == null ? Overrides.NONE : InstanceJson.readOverrides(retained),
                 retained == null ? 0 : retained.getModRevision());
     }
 
@@ -44,24 +51,21 @@ record StoredInstance(
         return found.getKvsCount() == 0 ? null : found.getKvs(0);
     }
 
-    private static RegisteredInstance parse(InstanceKey key, KeyValue record) {
-        try {
-            return InstanceLoader.read(key, record);
-        } catch (IllegalArgumentException e) {
-            // An etcd client has put something else there. The next registration replaces it.
-            Instance placeholder = new InstanceBuilder()
-                    .namespace(key.namespace())
-                    .group(key.group())
-                    .service(key.service())
-                    .id(key.id())
-                    .host("unknown")
-                    .build();
-            return new RegisteredInstance(placeholder, record.getLease(), record.getModRevision());
-        }
+    private static RegisteredInstance placeholder(InstanceKey key, KeyValue record) {
+        Instance placeholder = new InstanceBuilder()
+                .namespace(key.namespace())
+                .group(key.group())
+                .service(key.service())
+                .id(key.id())
+                .host("unknown")
+                .build();
+        return new RegisteredInstance(placeholder, record.getLease(), record.getModRevision());
     }
 
-    @Nullable Instance instance() {
-        return registered == null ? null : registered.instance();
+    /** Null also for a malformed record, which a registration replaces and other changes do not find. */
+    @Nullable
+    Instance instance() {
+        return registered == null || isMalformed ? null : registered.instance();
     }
 
     long revision() {

@@ -37,7 +37,7 @@ class LoadBalancerTest {
         for (RegisteredInstance one : instances) {
             all.put(one.instance().id(), one);
         }
-        return new Service(ORDERS, all);
+        return new Service(ORDERS, all.values());
     }
 
     /** One with a weight of 1, and one with 3. */

@@ -1,0 +1,79 @@
+package io.fairlead.server.service.registry;
+
+import static io.fairlead.server.limits.IndexAllowance.sizeOf;
+
+import com.google.protobuf.ByteString;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap that a member spends on instances and services, including what other code keeps for each. */
+final class HeapSizes {
+    /** The records, the place in the service, and an entry in Consul's index of ids. */
+    private static final int INSTANCE_BYTES = 224;
+
+    private static final int LEASE_BYTES = 96;
+
+    /** A task of the leader, with its key and its place in the schedule. */
+    private static final int TASK_BYTES = 256;
+
+    /** The records, the place in the snapshot, and an entry in each index of domain names. */
+    private static final int SERVICE_BYTES = 320;
+
+    private HeapSizes() {}
+
+    /** The size of an instance in a snapshot, where it shares its names with its service; 0 for null. */
+    static long of(@Nullable RegisteredInstance registered) {
+        if (registered == null) {
+            return 0;
+        }
+        Instance instance = registered.instance();
+        ChangeInfo change = instance.change();
+        long bytes = INSTANCE_BYTES
+                + sizeOf(instance.id())
+                + sizeOf(instance.host())
+                + sizeOf(instance.zone())
+                + (change.why().equals(ChangeInfo.REGISTERED) ? 0 : sizeOf(change.why()))
+                + sizeOf(change.by())
+                + of(instance.metadata())
+                + of(instance.extras())
+                + (registered.lease() == 0 ? 0 : LEASE_BYTES)
+                + (instance.silence() == null ? 0 : TASK_BYTES);
+        if (!instance.service().equals(ServiceKey.of(instance.service()).service())) {
+            bytes += sizeOf(instance.service());
+        }
+        HealthCheck check = instance.check();
+        if (check != null) {
+            bytes += TASK_BYTES + of(check);
+        }
+        Overrides overrides = instance.overrides();
+        ReportedValues reported = instance.reported();
+        if (overrides != null && reported != null) {
+            bytes += 128 + sizeOf(overrides.reason()) + sizeOf(reported.zone()) + of(overrides.metadata());
+            bytes += overrides.changesMetadata() ? of(reported.metadata()) : 0;
+            for (String name : overrides.removedMetadata()) {
+                bytes += 64 + sizeOf(name);
+            }
+        }
+        return bytes;
+    }
+
+    /** The size of a service without its instances. */
+    static long of(ServiceKey key) {
+        return SERVICE_BYTES + 3 * (sizeOf(key.namespace()) + sizeOf(key.group()) + sizeOf(key.service()));
+    }
+
+    private static long of(Map<String, String> entries) {
+        return PackedMap.of(entries).heapBytes();
+    }
+
+    private static long of(HealthCheck check) {
+        return 128
+                + sizeOf(check.path())
+                + check.further().stream().mapToLong(HeapSizes::of).sum();
+    }
+
+    /** A generous estimate for a stored record that has not been parsed, as the first instance of its service. */
+    static long ofUnparsed(ByteString key, ByteString value) {
+        return 1536 + 6L * key.size() + 3L * value.size();
+    }
+}

@@ -1,0 +1,60 @@
+package io.fairlead.server.adapter.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.tree.TreePaths;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DataTreeTest {
+    private static final Znode NODE =
+            Znode.newBuilder().setData(ByteString.copyFrom(new byte[1000])).build();
+
+    private final DataTree tree = new DataTree();
+
+    private static KeyValue entry(String key, ByteString value) {
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(value)
+                .build();
+    }
+
+    @Test
+    void malformed_keys_and_values_are_left_out() {
+        long empty = tree.heapBytes();
+
+        for (KeyValue entry : List.of(
+                entry(TreePaths.NODES + "//", NODE.toByteString()),
+                entry(TreePaths.NODES + "/a/", NODE.toByteString()),
+                entry(TreePaths.NODES + "/a", ByteString.copyFromUtf8("garbage")),
+                entry(TreePaths.CHILDREN + "a", ByteString.EMPTY),
+                entry(TreePaths.SESSIONS + "not-an-id", ByteString.EMPTY))) {
+            tree.apply(entry, false, DataTree.Observer.NONE);
+            assertThat(DataTree.sizeOf(entry)).isZero();
+        }
+
+        assertThat(tree.childNames("/")).containsExactly("zookeeper");
+        assertThat(tree.heapBytes()).isEqualTo(empty);
+    }
+
+    @Test
+    void the_size_follows_writes_and_deletions_as_predicted() {
+        long empty = tree.heapBytes();
+        KeyValue entry = entry(TreePaths.NODES + "/a", NODE.toByteString());
+        TreeOp.Builder op =
+                TreeOp.newBuilder().setType(TreeOp.Type.CREATE).setPath("/a").setNode(NODE);
+        long predicted = tree.growth(op.build());
+
+        tree.apply(entry, false, DataTree.Observer.NONE);
+
+        assertThat(tree.heapBytes() - empty).isEqualTo(predicted).isEqualTo(DataTree.sizeOf(entry));
+        assertThat(tree.growth(op.build())).isZero();
+        assertThat(tree.growth(op.setType(TreeOp.Type.SET_DATA).build())).isZero();
+        tree.apply(entry, true, DataTree.Observer.NONE);
+        assertThat(tree.heapBytes()).isEqualTo(empty);
+    }
+}

@@ -1,0 +1,184 @@
+package io.fairlead.server.service.registry;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvResult;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.RegistryRules;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.limits.IndexAllowance;
+import io.fairlead.server.limits.MalformedRecords;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.StoreOps;
+import java.time.Clock;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A member whose memory for instances is used up, and records that are not instances. */
+@KvCluster
+@Timeout(180)
+class IndexMemoryTest {
+    private static final String PREFIX = InstanceKey.KEY_PREFIX + "public/DEFAULT_GROUP/";
+
+    private Replica replica;
+    private HttpTester http;
+    private IndexAllowance.Index ballast;
+
+    @BeforeEach
+    void addBallast(EmbeddedKv kv) {
+        replica = kv.members().get(0).server().replica();
+        http = AdapterSupport.http(kv.members().get(0));
+        ballast = replica.indexes()
+                .add("ballast", "ballast/", replica.indexes().indexes().get(0).estimator());
+    }
+
+    @AfterEach
+    void removeBallast() {
+        ballast.tryHold(0);
+    }
+
+    private CompletableFuture<KvResult> write(RequestOp op) {
+        return replica.write(
+                        Caller.SERVER,
+                        KvCommand.Kind.TXN,
+                        TxnRequest.newBuilder().addSuccess(op).build())
+                .toCompletableFuture();
+    }
+
+    private CompletableFuture<KvResult> put(String path, String value) {
+        return write(StoreOps.put(PREFIX + path, ByteString.copyFromUtf8(value.replace('\'', '"')), 0));
+    }
+
+    private CompletableFuture<KvResult> putInstance(String service, String id, int metadataBytes) {
+        return put(
+                service + "/" + id,
+                "{'service':'%s','id':'%s','host':'%s','metadata':{'a':'%s'},'change':{}}"
+                        .formatted(service, id, id, "x".repeat(metadataBytes)));
+    }
+
+    private List<String> hosts(String service) {
+        return AdapterSupport.hosts(http, service);
+    }
+
+    private void leaveFree(long bytes, long of) {
+        assertThat(ballast.tryHold(of - replica.indexes().neededBytes() - bytes))
+                .isTrue();
+    }
+
+    @Test
+    void a_full_member_rejects_growth_and_accepts_everything_else() {
+        putInstance("full", "a", 10_000).join();
+        eventually(() -> assertThat(hosts("full")).containsExactly("a"));
+        leaveFree(0, replica.indexes().allowedBytes());
+
+        assertThatThrownBy(putInstance("full", "b", 0)::join).hasMessageContainingAll("index_memory_bytes", "-Xmx");
+        assertThatThrownBy(putInstance("full", "a", 20_000)::join).hasMessageContaining("index_memory_bytes");
+        assertThat(putInstance("full", "a", 10_100).join().isError()).isFalse();
+        assertThat(putInstance("full", "a", 10).join().isError()).isFalse();
+        assertThat(write(StoreOps.delete(PREFIX + "full/a")).join().isError()).isFalse();
+    }
+
+    @Test
+    void a_burst_does_not_exceed_the_allowance() {
+        leaveFree(200_000, replica.indexes().allowedBytes());
+
+        List<CompletableFuture<Boolean>> burst = IntStream.range(0, 100)
+                .mapToObj(i -> putInstance("burst", "i" + i, 10_000).handle((result, failure) -> failure == null))
+                .toList();
+
+        long accepted = burst.stream().filter(CompletableFuture::join).count();
+        assertThat(accepted).isBetween(1L, 20L);
+        eventually(() -> assertThat(hosts("burst")).hasSize((int) accepted));
+    }
+
+    @Test
+    @Tag("extended")
+    void a_registry_that_does_not_fit_is_dropped_and_loaded_again_after_deletions() {
+        putInstance("dropped", "a", 100_000).join();
+        putInstance("dropped", "b", 10).join();
+        eventually(() -> assertThat(hosts("dropped")).hasSize(2));
+        leaveFree(50_000, replica.indexes().ceilingBytes());
+        ManualWorker worker = new ManualWorker();
+        RegistryCache cache = new RegistryCache(
+                replica,
+                Clock.systemUTC(),
+                worker,
+                new SelfPreservation(RegistryRules.DEFAULTS, worker, lease -> null));
+
+        eventually(() -> assertThat(cache.isDropped()).isTrue());
+        assertThatThrownBy(cache.awaitRevision(1).toCompletableFuture()::join)
+                .hasMessageContainingAll("loaded_index_bytes", "-Xmx", InstanceKey.KEY_PREFIX);
+
+        write(StoreOps.delete(PREFIX + "dropped/a")).join();
+
+        eventually(() -> {
+            cache.tick();
+            assertThat(cache.snapshot()).isNotNull();
+        });
+        assertThat(Objects.requireNonNull(cache.snapshot()).instances(ServiceKey.of("dropped")))
+                .hasSize(1);
+    }
+
+    @Test
+    void an_instance_that_is_overwritten_with_garbage_leaves_and_others_stay() {
+        long from = putInstance("garbage", "a", 0).join().revision();
+        putInstance("garbage", "b", 0).join();
+        long malformed = MalformedRecords.count();
+
+        put("GARBAGE/b", "another spelling of a key").join();
+        put("garbage/a", "{'host':").join();
+
+        eventually(() -> assertThat(hosts("garbage")).containsExactly("b"));
+        assertThat(MalformedRecords.count()).isGreaterThanOrEqualTo(malformed + 2);
+        assertThat(events("garbage", from))
+                .map(event -> event.kind() + " " + event.reason())
+                .containsExactly("REGISTERED ", "REGISTERED ", "LEFT overwritten by a malformed record");
+    }
+
+    @Test
+    @Tag("extended")
+    void the_event_history_returns_the_newest_events_that_fit() {
+        long from = replica.revision() + 1;
+        IntStream.range(0, 60)
+                .forEach(i -> putInstance("history", "a", 100_000 + i).join());
+
+        List<RegistryEvent> events = events("history", from);
+
+        assertThat(events).hasSizeBetween(30, 50);
+        assertThat(events.get(events.size() - 1)
+                        .instance()
+                        .instance()
+                        .metadata()
+                        .get("a"))
+                .hasSize(100_059);
+    }
+
+    private List<RegistryEvent> events(String service, long from) {
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Replica.Freshness.LOCAL,
+                        Replica.Length.SHORT,
+                        store -> InstanceLoader.readEvents(
+                                store, InstanceKey.ofService("public", "DEFAULT_GROUP", service), from, 1000))
+                .toCompletableFuture()
+                .join();
+    }
+}
