@@ -27,7 +27,7 @@ public final class RangeCursor {
     private final Deque<KeyValue> page = new ArrayDeque<>();
     private boolean hasMore = true;
 
-    /** Creates a cursor before the first key. {@code range} may ask for keys only, but has no limit or sort order. */
+    /** Creates a cursor before the first key. {@code range} may ask for keys only, but has no sort order; its limit applies to each page. */
     public RangeCursor(KvStore store, RangeRequest.Builder range, long revision) {
         this.store = store;
         this.rest = range.clone().setRevision(revision);

@@ -14,6 +14,10 @@ final class Etcd2Limits {
             "Size of the keys and values in a directory listing",
             16 << 20,
             "The request is rejected. A listing is built in memory, so `response_bytes` also applies.");
+    static final Limit TTL_CHANGE = GROUP.bytes(
+            "etcd2_ttl_change_bytes",
+            "Size of the keys below a directory whose TTL is changed, at 24 bytes per key in addition to its length",
+            2 << 20);
     static final Limit QUOTED_VALUE = GROUP.number(
             "etcd2_quoted_value_length",
             "Length of a value in the error of a failed comparison",

@@ -5,11 +5,14 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
@@ -17,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeysMutation {
     static final String REFRESH = "refresh";
+    /** The heap of the compare and the put that move one key to another lease. */
+    private static final int CHILD_OPERATION_BYTES = 400;
 
     final TxnRequest.Builder txn = TxnRequest.newBuilder();
 
@@ -102,6 +106,11 @@ final class KeysMutation {
                 ByteString.copyFromUtf8((isPreparatoryWrite || request.flag(REFRESH) ? REFRESH : action) + " " + path
                         + (isDirectory ? "/" : "")),
                 0));
+        // A deep path is named several times for each of its ancestors.
+        tree.reserve(txn.build().getSerializedSize()
+                + hierarchyCompares.stream()
+                        .mapToLong(Compare::getSerializedSize)
+                        .sum());
     }
 
     boolean isDeletion() {
@@ -135,15 +144,23 @@ final class KeysMutation {
                 : action.equals("update") && request.text("value").isEmpty();
         Kind.NOT_A_FILE.throwIf(before.isDirectory() && !suitsDirectory, path);
         List<String> differences = new ArrayList<>();
-        String value = before.entry().getValue().toStringUtf8();
-        if (request.has("prevValue") && !request.text("prevValue").equals(value)) {
-            differences.add("[" + request.text("prevValue") + " != " + value + "]");
+        if (request.has("prevValue")) {
+            String value = before.entry().getValue().toStringUtf8();
+            if (!request.text("prevValue").equals(value)) {
+                differences.add("[" + quote(request.text("prevValue")) + " != " + quote(value) + "]");
+            }
         }
         long index = request.index("prevIndex");
         if (index > 0 && index != before.entry().getModRevision()) {
             differences.add("[" + index + " != " + before.entry().getModRevision() + "]");
         }
         Kind.COMPARE_FAILED.throwIf(!differences.isEmpty(), String.join(" ", differences));
+    }
+
+    private static String quote(String value) {
+        return Etcd2Limits.QUOTED_VALUE.isExceededBy(value.length())
+                ? value.substring(0, Etcd2Limits.QUOTED_VALUE.maxInt()) + "..."
+                : value;
     }
 
     private Compare unchanged(String name) {
@@ -208,17 +225,29 @@ final class KeysMutation {
     }
 
     private void reassignChildLeases(long from, long to) {
-        Stream.of(path, NodeTree.DIRECTORY_MARKERS + path)
-                .flatMap(directory -> tree.entriesBelow(directory).stream())
-                .filter(entry -> entry.getLease() == from && from != to)
-                .forEach(entry -> {
-                    txn.addCompare(StoreOps.unchanged(entry.getKey().toStringUtf8(), entry.getModRevision()));
-                    txn.addSuccessBuilder()
-                            .getRequestPutBuilder()
-                            .setKey(entry.getKey())
-                            .setIgnoreValue(true)
-                            .setLease(to);
-                });
+        long bytes = 0;
+        for (String directory : from == to ? List.<String>of() : List.of(path, NodeTree.DIRECTORY_MARKERS + path)) {
+            RangeCursor entries = tree.below(directory, true);
+            for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
+                bytes += entry.getKey().size() + 24;
+                if (Etcd2Limits.TTL_CHANGE.isExceededBy(bytes)) {
+                    throw new KeysException(
+                            Kind.INVALID_FIELD,
+                            path + "/ has too many keys to change its TTL (limit " + Etcd2Limits.TTL_CHANGE.name()
+                                    + ")");
+                }
+                if (entry.getLease() == from) {
+                    tree.account().reserve(CHILD_OPERATION_BYTES);
+                    txn.addCompare(StoreOps.unchanged("", entry.getModRevision()).toBuilder()
+                            .setKey(entry.getKey()));
+                    txn.addSuccess(RequestOp.newBuilder()
+                            .setRequestPut(PutRequest.newBuilder()
+                                    .setKey(entry.getKey())
+                                    .setIgnoreValue(true)
+                                    .setLease(to)));
+                }
+            }
+        }
         requireNoWritesBelow(path);
     }
 
@@ -231,17 +260,13 @@ final class KeysMutation {
             previous = found.isEmpty() ? null : KeysNode.of(found.get(0));
             created = found.isEmpty() ? 0 : found.get(0).getCreateRevision();
         }
-        KeysResult result = new KeysResult(action, revision);
-        if (written == null) {
-            result.json.set("node", requireNonNull(previous).toDeletedJson(revision));
-        } else {
-            result.withNode(
-                    "node",
-                    KeysNode.of(written.toBuilder()
-                            .setModRevision(revision)
-                            .setCreateRevision(created == 0 ? revision : created)
-                            .build()));
-        }
-        return result.withNode("prevNode", previous).toResponse(replica, previous == null ? 201 : 200);
+        KeysNode node = written == null
+                ? requireNonNull(previous)
+                : KeysNode.of(written.toBuilder()
+                        .setModRevision(revision)
+                        .setCreateRevision(created == 0 ? revision : created)
+                        .build());
+        return KeysResult.ofChange(action, revision, node, written == null, previous)
+                .toResponse(replica, previous == null ? 201 : 200);
     }
 }

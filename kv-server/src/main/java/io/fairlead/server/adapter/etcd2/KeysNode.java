@@ -1,7 +1,5 @@
 package io.fairlead.server.adapter.etcd2;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.proto.KeyValue;
 
 /**
@@ -25,26 +23,5 @@ record KeysNode(String path, boolean isDirectory, KeyValue entry) {
                         .setCreateRevision(child.getCreateRevision())
                         .setModRevision(child.getCreateRevision())
                         .build());
-    }
-
-    /** Formats the node as deleted at {@code revision}, without its value. */
-    ObjectNode toDeletedJson(long revision) {
-        ObjectNode json = toJson().put("modifiedIndex", revision);
-        json.remove("value");
-        return json;
-    }
-
-    ObjectNode toJson() {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        if (path.isEmpty()) {
-            return json.put("dir", true);
-        }
-        json.put("key", path);
-        if (isDirectory) {
-            json.put("dir", true);
-        } else {
-            json.put("value", entry.getValue().toStringUtf8());
-        }
-        return json.put("modifiedIndex", entry.getModRevision()).put("createdIndex", entry.getCreateRevision());
     }
 }

@@ -11,9 +11,21 @@ import java.util.Deque;
 
 /** A parsed {@code /v2/keys} request. The path has no trailing slash, so the root's path is empty. */
 record KeysRequest(String method, String path, FormFields form, Caller caller) {
-    static final int MAX_DEPTH = 100;
+    /** The slash and the digits that a POST appends. */
+    private static final int APPENDED_LENGTH = 21;
 
     static KeysRequest of(WebRequest request) {
+        return new KeysRequest(request.method(), pathOf(request), new FormFields(request), request.caller());
+    }
+
+    /** Whether a store key is within the limits of this API. Others were written through the v3 API, and are not listed. */
+    static boolean mayHaveWritten(String key) {
+        return key.length() <= Etcd2Limits.KEY.max() + APPENDED_LENGTH + 1
+                && key.chars().limit(key.length() - 1L).filter(c -> c == '/').count() <= Etcd2Limits.DEPTH.max() + 1;
+    }
+
+    /** The normalized path, for which the body need not be parsed. */
+    static String pathOf(WebRequest request) {
         Deque<String> parts = new ArrayDeque<>();
         for (String part : request.parameter("key").split("/", -1)) {
             if (part.equals("..")) {
@@ -24,9 +36,10 @@ record KeysRequest(String method, String path, FormFields form, Caller caller) {
         }
         String path = String.join("", parts);
         Kind.INVALID_FIELD.throwIf(
-                parts.size() > MAX_DEPTH || path.length() > 8192,
-                "key too long: the limit is " + MAX_DEPTH + " path segments and 8192 characters");
-        return new KeysRequest(request.method(), path, new FormFields(request), request.caller());
+                Etcd2Limits.DEPTH.isExceededBy(parts.size()) || Etcd2Limits.KEY.isExceededBy(path.length()),
+                "key too long: the limit is " + Etcd2Limits.DEPTH.max() + " path segments (" + Etcd2Limits.DEPTH.name()
+                        + ") and " + Etcd2Limits.KEY.max() + " characters (" + Etcd2Limits.KEY.name() + ")");
+        return path;
     }
 
     boolean has(String name) {

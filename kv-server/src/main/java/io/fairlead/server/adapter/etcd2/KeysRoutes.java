@@ -16,6 +16,8 @@ import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
@@ -47,9 +49,12 @@ public final class KeysRoutes {
         for (String method : List.of("GET", "PUT", "POST", "DELETE")) {
             routes.add(method, "/v2/keys/{key*}", request -> {
                 long index = replica.revision(); // Clients watch from this index if a key is not found.
+                MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
                 return completedFuture(request)
-                        .thenApply(KeysRequest::of)
-                        .thenCompose(method.equals("GET") ? this::get : this::enqueueWrite)
+                        .thenCompose(this::parse)
+                        .thenCompose(
+                                parsed -> method.equals("GET") ? get(parsed, account) : enqueueWrite(parsed, account))
+                        .whenComplete((response, failure) -> account.close())
                         .exceptionally(failure -> KeysException.toResponse(failure, index));
             });
         }
@@ -82,47 +87,66 @@ public final class KeysRoutes {
         return WebResponse.json(200, json + "\n");
     }
 
-    private <T> CompletionStage<T> read(KeysRequest keysRequest, Function<NodeTree, T> read) {
+    /** A large form is parsed only for a caller who may use the path, and not on the event loop. */
+    private CompletionStage<KeysRequest> parse(WebRequest request) {
+        int bytes = request.body().plain().length;
+        if (bytes <= MemoryBudget.SMALL_BYTES) {
+            return completedFuture(KeysRequest.of(request));
+        }
+        Need need = NodeTree.readPermission(KeysRequest.pathOf(request));
+        CompletionStage<Boolean> allowed = replica.allows(request.caller(), need)
+                ? completedFuture(true)
+                : replica.read(request.caller(), need, Freshness.LINEARIZABLE, Length.SHORT, any -> true);
+        return allowed.thenCompose(any -> WorkerPools.costly(bytes, () -> KeysRequest.of(request)));
+    }
+
+    private <T> CompletionStage<T> read(
+            KeysRequest keysRequest, MemoryBudget.Account account, Function<NodeTree, T> read) {
+        account.release(account.bytes()); // Nothing is left of an earlier attempt.
         return replica.read(
                 keysRequest.caller(),
                 NodeTree.readPermission(keysRequest.path()),
                 Freshness.LINEARIZABLE,
                 Length.LONG,
-                store -> read.apply(new NodeTree(store, store.currentRevision())));
+                store -> read.apply(new NodeTree(store, store.currentRevision(), replica.memory(), account)));
     }
 
-    private CompletionStage<WebResponse> get(KeysRequest keysRequest) {
+    private CompletionStage<WebResponse> get(KeysRequest keysRequest, MemoryBudget.Account account) {
         Kind.INVALID_FIELD.throwIf(
                 keysRequest.flag("stream"), "stream is not supported; repeat the request with waitIndex instead");
         long from = keysRequest.index("waitIndex");
-        CompletionStage<KeysResult> result = keysRequest.flag("wait")
-                ? read(keysRequest, NodeTree::revision)
-                        .thenCompose(now -> KeysWatch.awaitEvent(from == 0 ? now + 1 : from, keysRequest, replica))
-                : read(keysRequest, tree -> tree.list(keysRequest.path(), keysRequest.flag("recursive")));
-        return result.thenCompose(found -> found.toResponse(replica, 200));
+        CompletionStage<CompletionStage<KeysResult>> result = keysRequest.flag("wait")
+                ? read(keysRequest, account, tree -> tree)
+                        .thenApply(now ->
+                                KeysWatch.awaitEvent(from == 0 ? now.revision() + 1 : from, keysRequest, now, replica))
+                : read(
+                        keysRequest,
+                        account,
+                        tree -> new KeysListing(tree, keysRequest.path(), keysRequest.flag("recursive")).read());
+        return result.thenCompose(found -> found).thenCompose(found -> found.toResponse(replica, 200));
     }
 
     /** A POST names its key after the revision that it has read, so two of them in one directory always conflict. */
-    private CompletionStage<WebResponse> enqueueWrite(KeysRequest keysRequest) {
+    private CompletionStage<WebResponse> enqueueWrite(KeysRequest keysRequest, MemoryBudget.Account account) {
         return keysRequest.method().equals("POST")
-                ? appends.run(keysRequest.path(), () -> write(keysRequest))
-                : write(keysRequest);
+                ? appends.run(keysRequest.path(), () -> write(keysRequest, account))
+                : write(keysRequest, account);
     }
 
     /** Validates the request before granting its lease, so that an invalid request creates none. */
-    private CompletionStage<WebResponse> write(KeysRequest keysRequest) {
+    private CompletionStage<WebResponse> write(KeysRequest keysRequest, MemoryBudget.Account account) {
         if (keysRequest.ttl() == 0) {
-            return write(keysRequest, 0);
+            return write(keysRequest, account, 0);
         }
-        return read(keysRequest, tree -> new KeysMutation(keysRequest, tree, 0))
+        return read(keysRequest, account, tree -> new KeysMutation(keysRequest, tree, 0))
                 .thenCompose(possible -> StoreOps.grantLease(replica, keysRequest.caller(), keysRequest.ttl()))
-                .thenCompose(lease -> write(keysRequest, lease));
+                .thenCompose(lease -> write(keysRequest, account, lease));
     }
 
-    private CompletionStage<WebResponse> write(KeysRequest keysRequest, long lease) {
+    private CompletionStage<WebResponse> write(KeysRequest keysRequest, MemoryBudget.Account account, long lease) {
         return OptimisticUpdate.run(
                 keysRequest.path(),
-                attempt -> read(keysRequest, tree -> new KeysMutation(keysRequest, tree, lease))
+                attempt -> read(keysRequest, account, tree -> new KeysMutation(keysRequest, tree, lease))
                         .thenCompose(mutation -> commit(keysRequest.caller(), mutation)
                                 .thenCompose(response -> response.getSucceeded() && !mutation.isPreparatoryWrite
                                         ? mutation.respond(response, replica).thenApply(Optional::of)

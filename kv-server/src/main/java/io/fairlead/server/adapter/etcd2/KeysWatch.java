@@ -1,23 +1,32 @@
 package io.fairlead.server.adapter.etcd2;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNullElse;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.KvStore;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.proto.Event;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.WatchResponse;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
+import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.LongPoll;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -26,78 +35,141 @@ import java.util.concurrent.CompletionStage;
  * many keys it changes.
  */
 final class KeysWatch implements ChangeListener {
-    private final LongPoll.Waiter<Event> waiter;
+    private static final int WATCH_BYTES = 2048;
+    /** No key of this API is longer. */
+    private static final int MAX_KEY_BYTES = 4 * Etcd2Limits.KEY.maxInt();
+
+    private static final int FRAGMENT_BYTES = 64 << 10;
+    private static final Set<String> ACTIONS =
+            Set.of("set", "create", "update", "delete", "compareAndSwap", "compareAndDelete", KeysMutation.REFRESH);
+
+    private final LongPoll.Waiter<Change> waiter;
     private final String path;
     private final boolean isRecursive;
 
-    private KeysWatch(KeysRequest request, LongPoll.Waiter<Event> waiter) {
+    /** An event without its values, which many watchers would otherwise keep at the same time. */
+    private record Change(String key, long revision, boolean isDeleted) {}
+
+    private KeysWatch(KeysRequest request, LongPoll.Waiter<Change> waiter) {
         this.waiter = waiter;
         path = request.path();
         isRecursive = request.flag("recursive");
     }
 
-    static CompletionStage<KeysResult> awaitEvent(long revision, KeysRequest request, Replica replica) {
-        return LongPoll.withoutTimeout(request.caller())
-                .<Event>awaitChange(waiter -> new KeysWatch(request, waiter).open(replica, revision)::close)
+    static CompletionStage<KeysResult> awaitEvent(long revision, KeysRequest request, NodeTree tree, Replica replica) {
+        // The parsed form is a second copy of the request.
+        long formLength = request.form().all().stream()
+                .mapToLong(field ->
+                        64L + field.getKey().length() + field.getValue().length())
+                .sum();
+        request.caller().reserveForWait(WATCH_BYTES + 8L * request.path().length() + 2 * formLength);
+        CompletableFuture<KeysResult> result = new CompletableFuture<>();
+        awaitEvent(revision, request, tree, replica, result);
+        return result;
+    }
+
+    /** Completes {@code result} directly, because a chain of stages would grow with every refresh that is skipped. */
+    private static void awaitEvent(
+            long revision, KeysRequest request, NodeTree tree, Replica replica, CompletableFuture<KeysResult> result) {
+        var unused = LongPoll.withoutTimeout(request.caller())
+                .<Change>awaitChange(waiter -> new KeysWatch(request, waiter).open(replica, revision)::close)
                 .thenApply(
-                        event -> event.orElseThrow(() -> new KeysException(Kind.INTERNAL, "the client disconnected")))
-                .thenCompose(event -> replica.read(
+                        change -> change.orElseThrow(() -> new KeysException(Kind.INTERNAL, "the client disconnected")))
+                .thenCompose(change -> replica.read(
                                 request.caller(),
                                 NodeTree.readPermission(request.path()),
                                 Freshness.LOCAL,
                                 Length.LONG,
-                                store -> toResult(event, store))
-                        .thenCompose(result -> result.map(CompletableFuture::completedStage)
-                                .orElseGet(() -> awaitEvent(event.getKv().getModRevision() + 1, request, replica))));
+                                any -> toResult(change, tree.at(change.revision)))
+                        .thenAccept(found -> found.ifPresentOrElse(
+                                result::complete,
+                                () -> awaitEvent(change.revision + 1, request, tree, replica, result))))
+                .exceptionally(failure -> {
+                    boolean isCompacted = Failures.unwrap(failure) instanceof RefusedException refused
+                            && refused.reason() == KvError.COMPACTED;
+                    result.completeExceptionally(
+                            isCompacted ? cleared(tree.store().compactedRevision()) : failure);
+                    return null;
+                });
     }
 
     private WatchStream open(Replica replica, long revision) {
         // The range includes siblings such as PATH-2, so the caller's permissions are checked when an event is found.
         KeyRange range = KeyRange.between(
                 (path.isEmpty() ? "/" : path).getBytes(UTF_8),
-                StoreOps.range(path + "/").to());
+                isRecursive ? StoreOps.range(path + "/").to() : (path + "/\0").getBytes(UTF_8));
         WatchStream stream = replica.watch(Caller.SERVER, this);
-        stream.create(new WatchSpec(range, revision, true, true, true, 0, false));
+        stream.create(new WatchSpec(range, revision, false, true, true, FRAGMENT_BYTES, false));
         return stream;
     }
 
-    /** Converts a store event to a v2 result; empty for a TTL refresh. */
-    private static Optional<KeysResult> toResult(Event event, KvStore store) {
-        long revision = event.getKv().getModRevision();
-        boolean isDeleted = event.getType() == Event.EventType.DELETE;
-        String defaultAction = !isDeleted ? "set" : event.getPrevKv().getLease() == 0 ? "delete" : "expire";
-        String[] actionAndPath = new NodeTree(store, revision)
-                .get(NodeTree.ACTION_KEY)
-                .filter(record -> record.getModRevision() == revision)
-                .map(record -> record.getValue().toStringUtf8())
-                .orElse(defaultAction)
-                .split(" ", 2);
+    /** Reads the v2 result of a change from the tree at its revision; empty for a TTL refresh. */
+    private static Optional<KeysResult> toResult(Change change, NodeTree tree) {
+        long revision = change.revision;
+        String[] actionAndPath = recordedAction(tree).split(" ", 2);
         if (actionAndPath[0].equals(KeysMutation.REFRESH)) {
             return Optional.empty();
         }
-        KeysResult outcome = new KeysResult(actionAndPath[0], revision);
-        KeysNode before = event.hasPrevKv() ? KeysNode.of(event.getPrevKv()) : null;
-        KeysNode now = KeysNode.of(event.getKv());
-        if (before == null && now.isDirectory() && revision > store.compactedRevision()) { // It may replace a file.
-            before = new NodeTree(store, revision - 1).find(now.path());
+        Optional<NodeTree> earlier = Optional.of(tree.at(revision - 1))
+                .filter(any -> revision > tree.store().compactedRevision());
+        Optional<KeysNode> before =
+                earlier.flatMap(past -> past.getWithValue(change.key)).map(KeysNode::of);
+        KeysNode now = KeysNode.of(tree.getWithValue(change.key)
+                .orElse(KeyValue.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(change.key))
+                        .build()));
+        boolean hadLease = before.filter(node -> node.entry().getLease() != 0).isPresent();
+        String defaultAction = !change.isDeleted ? "set" : hadLease ? "expire" : "delete";
+        String action = actionAndPath[0].isEmpty() ? defaultAction : actionAndPath[0];
+        if (before.isEmpty() && now.isDirectory() && !now.path().isEmpty()) { // It may replace a file.
+            before = earlier.flatMap(past -> past.findOwn(now.path()).or(() -> past.findImplicit(now.path())));
         }
-        if (!isDeleted) {
-            return Optional.of(outcome.withNode("node", now).withNode("prevNode", before));
+        if (change.isDeleted && actionAndPath.length == 2 && actionAndPath[1].endsWith("/")) {
+            before = Optional.of(KeysNode.implicitDirectory(
+                    actionAndPath[1].substring(0, actionAndPath[1].length() - 1),
+                    before.orElse(now).entry()));
         }
-        if (actionAndPath.length == 2 && actionAndPath[1].endsWith("/")) {
-            before = KeysNode.implicitDirectory(
-                    actionAndPath[1].substring(0, actionAndPath[1].length() - 1), event.getPrevKv());
+        return Optional.of(KeysResult.ofChange(
+                action, revision, change.isDeleted ? before.orElse(now) : now, change.isDeleted, before.orElse(null)));
+    }
+
+    /** The action and the path that a v2 request recorded at the tree's revision; empty for a write of another API. */
+    private static String recordedAction(NodeTree tree) {
+        return tree.get(NodeTree.ACTION_KEY)
+                .filter(record -> record.getModRevision() == tree.revision())
+                .flatMap(any -> tree.getWithValue(NodeTree.ACTION_KEY))
+                .map(record -> MalformedRecords.parseOrSkip("etcd v2 action", record, KeysWatch::parseAction))
+                .orElse("");
+    }
+
+    private static String parseAction(KeyValue record) {
+        String text = record.getValue().toStringUtf8();
+        String[] parts = text.split(" ", 2);
+        if (!ACTIONS.contains(parts[0])
+                || (parts.length == 2 && !(parts[1].startsWith("/") && KeysRequest.mayHaveWritten(parts[1])))) {
+            throw new IllegalArgumentException("expected an action and a path");
         }
-        outcome.json.set("node", requireNonNullElse(before, now).toDeletedJson(revision));
-        return Optional.of(outcome.withNode("prevNode", before));
+        return text;
     }
 
     @Override
     public void changed(long watchId, WatchEvents events) {
-        events.events().stream()
-                .filter(event -> isWatched(KeysNode.of(event.getKv()).path()))
-                .findFirst()
-                .ifPresent(waiter::wake);
+        // Decoded without copying the values, because this runs for each watcher on the thread that all watches share.
+        CodedInputStream encoded =
+                UnsafeByteOperations.unsafeWrap(events.encoded()).newCodedInput();
+        encoded.enableAliasing(true);
+        try {
+            WatchResponse.parseFrom(encoded).getEventsList().stream()
+                    .filter(event -> event.getKv().getKey().size() <= MAX_KEY_BYTES
+                            && isWatched(KeysNode.of(event.getKv()).path()))
+                    .findFirst()
+                    .ifPresent(event -> waiter.wake(new Change(
+                            event.getKv().getKey().toStringUtf8(),
+                            event.getKv().getModRevision(),
+                            event.getType() == Event.EventType.DELETE)));
+        } catch (IOException e) {
+            waiter.fail(e);
+        }
     }
 
     private boolean isWatched(String changed) {
@@ -107,7 +179,10 @@ final class KeysWatch implements ChangeListener {
 
     @Override
     public void compacted(long watchId, long compactedRevision) {
-        waiter.fail(
-                new KeysException(Kind.CLEARED, "the requested history has been cleared [" + compactedRevision + "]"));
+        waiter.fail(cleared(compactedRevision));
+    }
+
+    private static KeysException cleared(long compactedRevision) {
+        return new KeysException(Kind.CLEARED, "the requested history has been cleared [" + compactedRevision + "]");
     }
 }

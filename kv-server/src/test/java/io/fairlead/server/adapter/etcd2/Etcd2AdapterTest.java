@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.ClientProgram;
 import io.fairlead.server.EtcdProcess;
@@ -13,6 +15,9 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.StoreOps;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -137,6 +142,45 @@ class Etcd2AdapterTest {
                 .isEqualTo(200);
         AdapterSupport.eventually(
                 () -> assertThat(http.send("GET", "/v2/keys/brief").status()).isEqualTo(404));
+    }
+
+    @Test
+    void a_listing_reads_only_what_it_shows_and_is_refused_without_memory(EmbeddedKv kv) {
+        HttpTester http = AdapterSupport.http(kv.members().get(0));
+        List.of("a/1", "a/2", "a/3", "a/4", "_hidden/1")
+                .forEach(key -> http.send("PUT", "/v2/keys/wide/" + key, "value=" + "x".repeat(100_000)));
+        http.send("PUT", "/v2/keys/wide/a-2", "value=1");
+        MemoryBudget memory = kv.members().get(0).server().replica().memory();
+        try (MemoryBudget.Account full = memory.open(MemoryBudget.Use.RESPONSES)) {
+            full.charge(memory.maxBytes() - (256 << 10));
+            assertThat(http.send("GET", "/v2/keys/wide").json().findValuesAsText("key"))
+                    .containsExactly("/wide", "/wide/a", "/wide/a-2");
+            assertThat(http.send("GET", "/v2/keys/wide?recursive=true")
+                            .json()
+                            .path("cause")
+                            .asText())
+                    .contains("memory_budget_bytes");
+        }
+        assertThat(http.send("GET", "/v2/keys/wide?recursive=true").json().findValues("value"))
+                .hasSize(5);
+    }
+
+    @Test
+    void a_malformed_action_record_does_not_hide_an_event(EmbeddedKv kv) {
+        HttpTester http = AdapterSupport.http(kv.members().get(0));
+        TxnRequest.Builder txn = TxnRequest.newBuilder()
+                .addSuccess(StoreOps.put("/odd", ByteString.copyFromUtf8("1"), 0))
+                .addSuccess(StoreOps.put(NodeTree.ACTION_KEY, ByteString.copyFromUtf8("nonsense"), 0));
+        long index = StoreOps.transact(kv.members().get(0).server().replica(), Caller.SERVER, txn)
+                .toCompletableFuture()
+                .join()
+                .getHeader()
+                .getRevision();
+        assertThat(http.send("GET", "/v2/keys/odd?wait=true&waitIndex=" + index)
+                        .json()
+                        .path("action")
+                        .asText())
+                .isEqualTo("set");
     }
 
     @Test
