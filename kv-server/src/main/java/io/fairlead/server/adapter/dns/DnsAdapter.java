@@ -2,13 +2,13 @@ package io.fairlead.server.adapter.dns;
 
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.dns.DnsRules;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,12 +16,10 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import io.netty.handler.codec.LengthFieldPrepender;
-import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -44,17 +42,20 @@ import org.xbill.DNS.Type;
  */
 public final class DnsAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(DnsAdapter.class);
+    private static final int TRUNCATED = 2;
     private static final int PLAIN_UDP_BYTES = 512;
+    private static final int MAX_UDP_BYTES = DnsLimits.UDP_RESPONSE.maxInt();
 
-    /** A payload size that avoids IP fragmentation. */
-    private static final int MAX_UDP_BYTES = 1232;
+    /** The zone is rebuilt no sooner than this multiple of its build time, which matters only for a huge registry. */
+    private static final int REBUILD_PAUSE_FACTOR = 4;
 
-    private static final int MAX_QUERY_BYTES = 2048;
-    private static final int IDLE_SECONDS = 30;
+    private static final long QUICK_BUILD_NANOS = 20_000_000;
 
     private final Registry registry;
     private final String user;
+    private final MemoryBudget budget;
     private @Nullable DnsZone zone;
+    private long nextBuildNanos;
 
     private record DnsCaller(String commonName, String address) implements Caller {
         @Override
@@ -74,7 +75,8 @@ public final class DnsAdapter {
     }
 
     /** Creates the adapter for a registry. */
-    public DnsAdapter(Registry registry, DnsRules rules) {
+    public DnsAdapter(Registry registry, DnsRules rules, MemoryBudget budget) {
+        this.budget = budget;
         this.registry = registry;
         this.user = rules.user();
     }
@@ -85,9 +87,11 @@ public final class DnsAdapter {
             @Override
             protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
                 if (context.channel().isWritable()) {
-                    handleQuery(packet.content(), packet.sender(), false).ifPresent(answer -> {
-                        var unused = context.writeAndFlush(new DatagramPacket(answer, packet.sender()));
-                    });
+                    handleQuery(ByteBufUtil.getBytes(packet.content()), packet.sender(), false)
+                            .ifPresent(answer -> {
+                                var unused = context.writeAndFlush(
+                                        new DatagramPacket(Unpooled.wrappedBuffer(answer), packet.sender()));
+                            });
                 }
             }
 
@@ -100,52 +104,43 @@ public final class DnsAdapter {
 
     /** Serves a new TCP connection. */
     public void serveTcp(Channel channel) {
-        channel.config().setWriteBufferHighWaterMark(1 << 20);
-        channel.pipeline()
-                .addLast(
-                        new ReadTimeoutHandler(IDLE_SECONDS),
-                        new LengthFieldBasedFrameDecoder(MAX_QUERY_BYTES, 0, 2, 0, 2),
-                        new LengthFieldPrepender(2),
-                        new SimpleChannelInboundHandler<ByteBuf>() {
-                            @Override
-                            protected void channelRead0(ChannelHandlerContext context, ByteBuf question) {
-                                Optional<ByteBuf> answer = channel.isWritable()
-                                        ? handleQuery(question, (InetSocketAddress) channel.remoteAddress(), true)
-                                        : Optional.empty();
-                                var unused = answer.isPresent() ? context.writeAndFlush(answer.get()) : context.close();
-                            }
-
-                            @Override
-                            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                                var unused = context.close();
-                            }
-                        });
+        InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+        DnsTcpConnection.serve(channel, budget, query -> handleQuery(query, client, true));
     }
 
     /** Returns empty if the message is not a query; otherwise two servers could respond to each other forever. */
-    private Optional<ByteBuf> handleQuery(ByteBuf in, InetSocketAddress from, boolean isTcp) {
-        byte[] bytes = ByteBufUtil.getBytes(in);
+    private Optional<byte[]> handleQuery(byte[] bytes, InetSocketAddress from, boolean isTcp) {
         if (bytes.length < Header.LENGTH || bytes[2] < 0) {
             return Optional.empty();
         }
-        Message response = new Message(in.getUnsignedShort(in.readerIndex()));
+        ByteBuffer header = ByteBuffer.wrap(bytes);
+        Message response = new Message(header.getChar(0));
         response.getHeader().setFlag(Flags.QR);
-        int maxBytes = PLAIN_UDP_BYTES;
+        int maxBytes = isTcp ? Message.MAXLENGTH : PLAIN_UDP_BYTES;
         try {
+            // The parser allocates by these four counts before it reads the records.
+            DnsLimits.QUERY_RECORDS.check(
+                    (long) header.getChar(4) + header.getChar(6) + header.getChar(8) + header.getChar(10));
             Message query = new Message(bytes);
-            handleQuery(query, new DnsCaller(user, NetUtil.toSocketAddressString(from)), response);
             if (query.getOPT() != null) {
                 maxBytes = Math.max(
                         maxBytes, Math.min(MAX_UDP_BYTES, query.getOPT().getPayloadSize()));
+            }
+            handleQuery(query, new DnsCaller(user, NetUtil.toSocketAddressString(from)), response, maxBytes);
+            if (query.getOPT() != null) {
                 response.addRecord(new OPTRecord(MAX_UDP_BYTES, 0, 0), Section.ADDITIONAL);
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | RuntimeException e) {
             response.getHeader().setRcode(Rcode.FORMERR);
         }
-        return Optional.of(Unpooled.wrappedBuffer(response.toWire(isTcp ? Message.MAXLENGTH : maxBytes)));
+        byte[] wire = response.toWire(maxBytes);
+        if ((wire[2] & TRUNCATED) != 0) {
+            DnsLimits.UDP_RESPONSE.count();
+        }
+        return Optional.of(wire);
     }
 
-    private void handleQuery(Message query, Caller caller, Message response) {
+    private void handleQuery(Message query, Caller caller, Message response, int maxBytes) {
         Header header = response.getHeader();
         header.setOpcode(query.getHeader().getOpcode());
         if (query.getHeader().getFlag(Flags.RD)) {
@@ -163,7 +158,7 @@ public final class DnsAdapter {
             header.setRcode(Rcode.REFUSED);
         } else {
             try {
-                zone(caller).resolve(question, response);
+                zone(caller).resolve(question, response, maxBytes);
             } catch (CompletionException e) {
                 header.setRcode(e.getCause() instanceof AuthException ? Rcode.REFUSED : Rcode.SERVFAIL);
             }
@@ -175,8 +170,11 @@ public final class DnsAdapter {
         RegistrySnapshot snapshot = registry.snapshot(caller, InstanceKey.all(), Freshness.LOCAL)
                 .toCompletableFuture()
                 .join();
-        if (zone == null || zone.names().snapshot() != snapshot) {
+        long start = System.nanoTime();
+        if (zone == null || (zone.names().snapshot() != snapshot && start - nextBuildNanos >= 0)) {
             zone = new DnsZone(new DomainNameIndex(snapshot));
+            long nanos = System.nanoTime() - start;
+            nextBuildNanos = start + REBUILD_PAUSE_FACTOR * Math.max(0, nanos - QUICK_BUILD_NANOS);
         }
         return zone;
     }

@@ -7,6 +7,7 @@ import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.dns.DnsRules;
+import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.transport.SocketServer;
 import java.util.List;
 
@@ -40,13 +41,19 @@ public final class DnsModule implements AdapterModule {
     }
 
     @Override
+    public List<LimitGroup> limits() {
+        return List.of(DnsLimits.GROUP);
+    }
+
+    @Override
     public void start(AdapterContext context) {
         DnsRules rules = context.config().clients().dns();
         if (rules.port() == 0) {
             return;
         }
         SocketServer server = context.host().socketServer("dns", false);
-        DnsAdapter adapter = new DnsAdapter(context.registry(), rules);
+        DnsAdapter adapter =
+                new DnsAdapter(context.registry(), rules, context.replica().memory());
         for (HostPortUrl address : context.config().onClientHosts(rules.port())) {
             server.listen(address, adapter::serveTcp);
             server.listenUdp(address, adapter.udpHandler());

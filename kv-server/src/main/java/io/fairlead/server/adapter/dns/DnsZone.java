@@ -8,7 +8,9 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.WeightScaler;
 import io.netty.util.NetUtil;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;
@@ -36,12 +39,18 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /** The DNS records for one registry snapshot. */
-record DnsZone(DomainNameIndex names) {
+final class DnsZone {
     static final Name ORIGIN = Name.fromConstantString(DomainNameIndex.ZONE + ".");
     private static final long TTL_SECONDS = 2;
 
-    /** As many SRV records as TCP carries in one message. */
-    private static final int MAX_INSTANCES = 700;
+    /** A query considers at most this many instances, so that its cost does not grow with the service. */
+    private static final int MAX_CANDIDATES = 2_000;
+
+    /** A compressed name, the type, the class, the TTL and the length. */
+    private static final int RECORD_HEADER_BYTES = 12;
+
+    /** A TCP message less the header, the longest question and the OPT record. */
+    private static final int MAX_ANSWER_BYTES = Message.MAXLENGTH - 300;
 
     private static final int MAX_TEXT_BYTES = 255;
 
@@ -54,7 +63,21 @@ record DnsZone(DomainNameIndex names) {
     /** RFC 2782: {@code _orders._tcp.public.fairlead}, and {@code _http._tcp.orders.public.fairlead}. */
     private static final Pattern WITH_PROTOCOL = Pattern.compile("_([^.]+)\\._(?:tcp|udp)\\.(.+)");
 
-    void resolve(Record question, Message response) {
+    private final DomainNameIndex names;
+
+    /** The available instances of large services: one reference each, for as long as the snapshot is current. */
+    private final Map<Service, List<Instance>> availableInstances = new HashMap<>();
+
+    DnsZone(DomainNameIndex names) {
+        this.names = names;
+    }
+
+    DomainNameIndex names() {
+        return names;
+    }
+
+    /** Adds the records for a question. It stops once they exceed {@code maxBytes}, which truncates the response. */
+    void resolve(Record question, Message response, int maxBytes) {
         response.getHeader().setFlag(Flags.AA);
         Name queryName = question.getName();
         String name = queryName.toString(true).toLowerCase(Locale.ROOT);
@@ -70,11 +93,21 @@ record DnsZone(DomainNameIndex names) {
         } else if (!name.equals(ADDRESSES) && !names.isParentDomain(name) && !name.matches("_(tcp|udp)\\..*")) {
             response.getHeader().setRcode(Rcode.NXDOMAIN);
         }
-        records.filter(one -> question.getType() == Type.ANY
+        Iterator<Record> answers = records.filter(one -> question.getType() == Type.ANY
                         || one.getType() == question.getType()
                         || one.getType() == Type.CNAME)
                 .distinct()
-                .forEach(one -> response.addRecord(one, Section.ANSWER));
+                .iterator();
+        int bytes = 0;
+        while (bytes <= maxBytes && answers.hasNext()) {
+            Record answer = answers.next();
+            bytes += RECORD_HEADER_BYTES + answer.rdataToWireCanonical().length;
+            if (bytes > MAX_ANSWER_BYTES) {
+                DnsLimits.INSTANCES.count();
+                break;
+            }
+            response.addRecord(answer, Section.ANSWER);
+        }
         if (response.getSection(Section.ANSWER).isEmpty()) {
             response.addRecord(soaRecord(), Section.AUTHORITY);
         }
@@ -91,14 +124,28 @@ record DnsZone(DomainNameIndex names) {
     }
 
     /** Orders the available instances randomly by weight, because most clients use the first record. */
-    private static List<Instance> weightedShuffle(Service service) {
+    private List<Instance> weightedShuffle(Service service) {
+        List<Instance> available = service.instances().size() > MAX_CANDIDATES
+                ? availableInstances.computeIfAbsent(service, DnsZone::available)
+                : available(service);
+        int size = available.size();
+        int first = DnsLimits.INSTANCES.isExceededBy(size)
+                ? ThreadLocalRandom.current().nextInt(size)
+                : 0;
+        int candidates = Math.min(size, MAX_CANDIDATES);
+        return IntStream.range(0, candidates)
+                .mapToObj(i -> available.get((int) ((first + (long) i * size / candidates) % size)))
+                .map(instance -> Map.entry(ThreadLocalRandom.current().nextExponential() / instance.weight(), instance))
+                .sorted(Map.Entry.comparingByKey())
+                .limit(DnsLimits.INSTANCES.max())
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private static List<Instance> available(Service service) {
         return service.instances().stream()
                 .map(RegisteredInstance::instance)
                 .filter(Instance::isAvailable)
-                .map(instance -> Map.entry(ThreadLocalRandom.current().nextExponential() / instance.weight(), instance))
-                .sorted(Map.Entry.comparingByKey())
-                .limit(MAX_INSTANCES)
-                .map(Map.Entry::getValue)
                 .toList();
     }
 
