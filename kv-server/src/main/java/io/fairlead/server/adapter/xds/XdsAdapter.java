@@ -4,6 +4,10 @@ import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.adapter.xds.proto.Xds;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.BudgetedCache;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.rpc.Code;
@@ -17,11 +21,14 @@ import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,8 +42,8 @@ public final class XdsAdapter {
     /** After this many ticks without a leader, the member may be stale and fails its streams so that clients move. */
     private static final int MAX_LEADERLESS_TICKS = 50;
 
-    private static final int MAX_UNREAD_BYTES = 1 << 20;
-    private static final int MAX_NAMES = 50_000;
+    private static final int STREAM_BYTES = 2048;
+    private static final long NACK_LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The types in the order in which they are sent, so that a listener follows the cluster that it refers to. */
     private static final List<String> TYPES =
@@ -46,15 +53,22 @@ public final class XdsAdapter {
     private final BooleanSupplier hasLeader;
     private final Worker worker;
     private final Set<ClientStream<?>> clients = new HashSet<>();
+    private final MemoryBudget budget;
+    private final BudgetedCache<List<String>, XdsResources.Cached> cache;
+    private final AtomicLong nextNackLogNanos = new AtomicLong(System.nanoTime());
+    private CompletableFuture<Void> lastTask = CompletableFuture.completedFuture(null);
     private @Nullable XdsResources resources;
+    private long generation;
     private boolean isTicking;
     private int leaderlessTicks;
 
-    /** Creates the adapter for a registry. */
-    public XdsAdapter(Registry registry, BooleanSupplier hasLeader, Worker worker) {
+    /** Creates the adapter for a registry. {@code worker} is only its timer. */
+    public XdsAdapter(Registry registry, BooleanSupplier hasLeader, Worker worker, MemoryBudget budget) {
         this.registry = registry;
         this.hasLeader = hasLeader;
         this.worker = worker;
+        this.budget = budget;
+        cache = new BudgetedCache<>(budget);
     }
 
     /** Adds the RPCs. */
@@ -69,21 +83,31 @@ public final class XdsAdapter {
                 "envoy.service." + service + "/Stream" + methodSuffix,
                 Xds.DiscoveryRequest.getDefaultInstance(),
                 Xds.DiscoveryResponse.getDefaultInstance(),
-                (caller, responses) -> new ClientStream<>(caller, responses, type));
+                (caller, responses) -> new ClientStream<Xds.DiscoveryRequest>(caller, responses, type).open());
         rpcs.streaming(
                 "envoy.service." + service + "/Delta" + methodSuffix,
                 Xds.DeltaDiscoveryRequest.getDefaultInstance(),
                 Xds.DeltaDiscoveryResponse.getDefaultInstance(),
-                (caller, responses) -> new ClientStream<>(caller, responses, type));
+                (caller, responses) -> new ClientStream<Xds.DeltaDiscoveryRequest>(caller, responses, type).open());
+    }
+
+    /** Runs tasks in order. Each is queued by itself, so that other responses are rendered between them. */
+    private synchronized void execute(Runnable task) {
+        lastTask = lastTask.thenRunAsync(task, WorkerPools.RENDER).exceptionally(failure -> {
+            LOG.warn("xDS task failed", failure);
+            return null;
+        });
     }
 
     /** Polls the registry, which coalesces the changes within one tick. */
     private void tick() {
         isTicking = !clients.isEmpty();
         if (!isTicking) {
+            resources = null;
+            cache.clear();
             return;
         }
-        worker.schedule(TICK_NANOS, this::tick);
+        worker.schedule(TICK_NANOS, () -> execute(this::tick));
         leaderlessTicks = hasLeader.getAsBoolean() ? 0 : leaderlessTicks + 1;
         if (leaderlessTicks > MAX_LEADERLESS_TICKS) {
             clients.forEach(
@@ -92,10 +116,35 @@ public final class XdsAdapter {
         }
         var unused = registry.snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LOCAL)
                 .thenAcceptAsync(
-                        snapshot -> clients.stream()
-                                .filter(client -> client.lastSnapshot != snapshot)
-                                .forEach(ClientStream::refresh),
-                        worker::execute);
+                        snapshot -> {
+                            long current = resourcesOf(snapshot).generation();
+                            clients.stream()
+                                    .filter(client -> client.lastGeneration != current)
+                                    .forEach(ClientStream::refresh);
+                        },
+                        this::execute);
+    }
+
+    private XdsResources resourcesOf(RegistrySnapshot snapshot) {
+        XdsResources current = resources;
+        if (current == null || current.snapshot() != snapshot) {
+            current = new XdsResources(snapshot, ++generation, cache);
+            resources = current;
+        }
+        return current;
+    }
+
+    private void logRejection(Caller caller, String message) {
+        long now = System.nanoTime();
+        long next = nextNackLogNanos.get();
+        if (now - next >= 0 && nextNackLogNanos.compareAndSet(next, now + NACK_LOG_PAUSE_NANOS)) {
+            LOG.warn(
+                    "xDS client rejected an update (NACK): client={} cause={}",
+                    caller.address(),
+                    XdsLimits.NACK_TEXT.isExceededBy(message.length())
+                            ? message.substring(0, XdsLimits.NACK_TEXT.maxInt())
+                            : message);
+        }
     }
 
     private final class ClientStream<Q> implements Requests<Q> {
@@ -104,48 +153,72 @@ public final class XdsAdapter {
         private final String onlyType;
         private final Map<String, XdsSubscription> subscriptions = new ConcurrentHashMap<>();
         private final AtomicBoolean isRefreshing = new AtomicBoolean();
-        private volatile @Nullable RegistrySnapshot lastSnapshot;
+        private final MemoryBudget.Account memory = budget.open(MemoryBudget.Use.SUBSCRIPTIONS);
+        private volatile boolean hasEnded;
+
+        /** 0 until the first read. A stream that is not read must not keep a snapshot alive. */
+        private volatile long lastGeneration;
 
         ClientStream(Caller caller, Responses responses, String onlyType) {
             this.caller = caller;
             this.responses = responses;
             this.onlyType = onlyType;
-            worker.execute(() -> {
-                clients.add(this);
-                if (!isTicking) {
-                    tick();
-                }
-            });
+        }
+
+        /** Checks the permission before any request is read. */
+        ClientStream<Q> open() {
+            var unused = registry.snapshot(caller, InstanceKey.all(), Freshness.LOCAL)
+                    .whenComplete((any, failure) -> {
+                        if (failure != null && Failures.unwrap(failure) instanceof AuthException denied) {
+                            fail(denied);
+                        }
+                    });
+            if (!hasEnded && !memory.tryReserve(STREAM_BYTES)) {
+                fail(memory.exceeded());
+            }
+            if (!hasEnded) {
+                execute(() -> {
+                    clients.add(this);
+                    if (!isTicking) {
+                        tick();
+                    }
+                });
+            }
+            return this;
         }
 
         /** Runs on the connection's thread, so that requests cannot pile up. */
         @Override
-        public synchronized void next(Q request) {
-            if (request instanceof Xds.DiscoveryRequest stateOfTheWorld) {
-                subscription(stateOfTheWorld.getTypeUrl(), stateOfTheWorld.getErrorDetail())
-                        .ifPresent(one -> one.update(stateOfTheWorld));
-            } else if (request instanceof Xds.DeltaDiscoveryRequest delta) {
-                subscription(delta.getTypeUrl(), delta.getErrorDetail()).ifPresent(one -> one.update(delta));
+        public void next(Q request) {
+            if (hasEnded) {
+                return;
             }
-            if (subscriptions.values().stream().anyMatch(one -> one.size() > MAX_NAMES)) {
-                subscriptions.clear();
-                responses.fail(new RpcError(
-                        Code.RESOURCE_EXHAUSTED,
-                        "too many resources: the limit is " + MAX_NAMES + " per type and stream"));
+            try {
+                if (request instanceof Xds.DiscoveryRequest stateOfTheWorld) {
+                    update(
+                            stateOfTheWorld.getTypeUrl(),
+                            stateOfTheWorld.getErrorDetail(),
+                            one -> one.update(stateOfTheWorld));
+                } else if (request instanceof Xds.DeltaDiscoveryRequest delta) {
+                    update(delta.getTypeUrl(), delta.getErrorDetail(), one -> one.update(delta));
+                }
+                refresh();
+            } catch (LimitExceededException e) {
+                fail(e);
             }
-            refresh();
         }
 
-        private Optional<XdsSubscription> subscription(String requestedType, Xds.Rejection rejection) {
-            if (lastSnapshot != null && !rejection.getMessage().isEmpty()) {
-                LOG.warn(
-                        "xDS client rejected an update (NACK): client={} cause={}",
-                        caller.address(),
-                        rejection.getMessage());
+        private void update(String requestedType, Xds.Rejection rejection, Consumer<XdsSubscription> change) {
+            if (lastGeneration != 0 && !rejection.getMessage().isEmpty()) {
+                logRejection(caller, rejection.getMessage());
             }
-            return Optional.of(onlyType.isEmpty() ? requestedType : onlyType)
-                    .filter(TYPES::contains)
-                    .map(type -> subscriptions.computeIfAbsent(type, XdsSubscription::new));
+            String type = onlyType.isEmpty() ? requestedType : onlyType;
+            if (TYPES.contains(type)) {
+                XdsSubscription existing = subscriptions.get(type);
+                XdsSubscription subscription = existing == null ? new XdsSubscription(type, budget, memory) : existing;
+                change.accept(subscription);
+                subscriptions.put(type, subscription); // Before its first request, it would look like a wildcard.
+            }
         }
 
         /**
@@ -153,27 +226,31 @@ public final class XdsAdapter {
          * it is no older than what another member may have sent.
          */
         void refresh() {
-            if (isRefreshing.compareAndSet(false, true)) {
+            if (!hasEnded && isRefreshing.compareAndSet(false, true)) {
                 var unused = registry.snapshot(
                                 caller,
                                 InstanceKey.all(),
-                                lastSnapshot == null ? Freshness.LINEARIZABLE : Freshness.LOCAL)
+                                lastGeneration == 0 ? Freshness.LINEARIZABLE : Freshness.LOCAL)
                         .whenCompleteAsync(
                                 (snapshot, failure) -> {
                                     isRefreshing.set(false);
                                     if (failure == null) {
                                         sendUpdates(snapshot);
                                     } else {
-                                        responses.fail(error(Failures.unwrap(failure)));
+                                        fail(Failures.unwrap(failure));
                                     }
                                 },
-                                worker::execute);
+                                XdsAdapter.this::execute);
             }
         }
 
-        private synchronized void sendUpdates(RegistrySnapshot snapshot) {
-            lastSnapshot = snapshot;
-            if (responses.waitingBytes() > MAX_UNREAD_BYTES) {
+        private void sendUpdates(RegistrySnapshot snapshot) {
+            if (hasEnded) {
+                return;
+            }
+            XdsResources now = resourcesOf(snapshot);
+            lastGeneration = now.generation();
+            if (XdsLimits.UNREAD.isExceededBy(responses.waitingBytes())) {
                 isRefreshing.set(true);
                 responses.whenDrained(() -> {
                     isRefreshing.set(false);
@@ -181,14 +258,25 @@ public final class XdsAdapter {
                 });
                 return;
             }
-            XdsResources now = resources != null && resources.snapshot() == snapshot
-                    ? resources
-                    : new XdsResources(snapshot, resources);
-            resources = now;
-            TYPES.stream()
-                    .flatMap(type -> Stream.ofNullable(subscriptions.get(type)))
-                    .forEach(
-                            one -> one.nextResponse(now).ifPresent(response -> responses.send(response.toByteArray())));
+            try {
+                TYPES.stream()
+                        .flatMap(type -> Stream.ofNullable(subscriptions.get(type)))
+                        .forEach(one ->
+                                one.nextResponse(now).ifPresent(response -> responses.send(response.toByteArray())));
+            } catch (LimitExceededException e) {
+                fail(e);
+            }
+        }
+
+        private void fail(Throwable cause) {
+            release();
+            responses.fail(error(cause));
+        }
+
+        private void release() {
+            hasEnded = true;
+            subscriptions.clear();
+            memory.close();
         }
 
         @Override
@@ -198,11 +286,15 @@ public final class XdsAdapter {
 
         @Override
         public void closed() {
-            worker.execute(() -> clients.remove(this));
+            release();
+            execute(() -> clients.remove(this));
         }
     }
 
     private static RpcError error(Throwable cause) {
+        if (cause instanceof LimitExceededException exceeded) {
+            return new RpcError(Code.RESOURCE_EXHAUSTED, exceeded.getMessage());
+        }
         return cause instanceof AuthException denied
                 ? new RpcError(
                         Code.of(denied.reason().grpcCode()), denied.reason().message())

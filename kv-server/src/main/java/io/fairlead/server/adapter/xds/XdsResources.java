@@ -7,6 +7,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UInt32Value;
 import io.fairlead.server.adapter.xds.proto.Xds;
 import io.fairlead.server.adapter.xds.proto.Xds.LbEndpoint.HealthStatus;
+import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceStatus;
@@ -16,8 +17,8 @@ import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import io.fairlead.server.service.registry.WeightScaler;
 import io.netty.util.NetUtil;
+import java.lang.ref.WeakReference;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,21 +38,29 @@ final class XdsResources {
     /** All weights together have to fit 32 bits. */
     private static final int MAX_WEIGHT = 10_000;
 
-    private static final int MAX_CACHED = 100_000;
+    private static final int CACHED_OVERHEAD_BYTES = 400;
 
     private final DomainNameIndex names;
-    private final Map<List<String>, Xds.Resource> cache = new HashMap<>();
+    private final long generation;
+    private final BudgetedCache<List<String>, Cached> cache;
+    private @Nullable List<String> clusterNames;
 
-    XdsResources(RegistrySnapshot snapshot, @Nullable XdsResources previous) {
-        names = new DomainNameIndex(snapshot);
-        if (previous != null) {
-            previous.cache.forEach((key, resource) -> {
-                Service service = find(key.get(1));
-                if (service != null && service == previous.find(key.get(1))) {
-                    cache.put(key, resource);
-                }
-            });
+    /** A resource and the service that it was built from, if any. The cache must not keep old instances alive. */
+    record Cached(Xds.Resource resource, @Nullable WeakReference<Service> source) {
+        boolean isBuiltFrom(@Nullable Service service) {
+            return source == null ? service == null : service != null && source.refersTo(service);
         }
+    }
+
+    /** {@code generation} is different for each snapshot, and not 0. The cache is shared by all snapshots. */
+    XdsResources(RegistrySnapshot snapshot, long generation, BudgetedCache<List<String>, Cached> cache) {
+        names = new DomainNameIndex(snapshot);
+        this.generation = generation;
+        this.cache = cache;
+    }
+
+    long generation() {
+        return generation;
     }
 
     RegistrySnapshot snapshot() {
@@ -60,13 +69,16 @@ final class XdsResources {
 
     /** The names that a wildcard subscribes to. Envoy rejects gRPC API listeners, so those are served by name only. */
     List<String> wildcardNames(String type) {
-        return !type.equals(CLUSTER)
-                ? List.of()
-                : snapshot().services().stream()
-                        .map(Service::key)
-                        .map(key ->
-                                key.equals(ServiceKey.of(key.service())) ? key.service() : DomainNameIndex.nameOf(key))
-                        .toList();
+        if (!type.equals(CLUSTER)) {
+            return List.of();
+        }
+        if (clusterNames == null) {
+            clusterNames = snapshot().services().stream()
+                    .map(Service::key)
+                    .map(key -> key.equals(ServiceKey.of(key.service())) ? key.service() : DomainNameIndex.nameOf(key))
+                    .toList();
+        }
+        return clusterNames;
     }
 
     private @Nullable Service find(String name) {
@@ -76,21 +88,25 @@ final class XdsResources {
 
     /** Returns a resource for any name; an unknown service has no endpoints. */
     Xds.Resource get(String type, String name) {
-        if (cache.size() >= MAX_CACHED) {
-            cache.clear();
+        List<String> key = List.of(type, name);
+        Service service = type.equals(ENDPOINTS) ? find(name) : null;
+        Cached cached = cache.get(key);
+        if (cached != null && cached.isBuiltFrom(service)) {
+            return cached.resource;
         }
-        return cache.computeIfAbsent(List.of(type, name), key -> {
-            Any content = any(
-                    type,
-                    type.equals(LISTENER) ? listener(name) : type.equals(CLUSTER) ? cluster(name) : endpoints(name));
-            // The version is a content hash, so that it is the same on every member.
-            String version = UUID.nameUUIDFromBytes(content.toByteArray()).toString();
-            return Xds.Resource.newBuilder()
-                    .setName(name)
-                    .setVersion(version)
-                    .setResource(content)
-                    .build();
-        });
+        Any content = any(
+                type, type.equals(LISTENER) ? listener(name) : type.equals(CLUSTER) ? cluster(name) : endpoints(name));
+        // The version is a content hash, so that it is the same on every member.
+        Xds.Resource resource = Xds.Resource.newBuilder()
+                .setName(name)
+                .setVersion(UUID.nameUUIDFromBytes(content.toByteArray()).toString())
+                .setResource(content)
+                .build();
+        cache.put(
+                key,
+                new Cached(resource, service == null ? null : new WeakReference<>(service)),
+                CACHED_OVERHEAD_BYTES + 2L * name.length() + content.getValue().size());
+        return resource;
     }
 
     private static Any any(String type, MessageLite message) {

@@ -1,6 +1,6 @@
 /**
- * The xDS adapter for Envoy and proxyless gRPC. All state is confined to the registry's worker, except a client's
- * subscriptions, which are guarded by its stream.
+ * The xDS adapter for Envoy and proxyless gRPC. Requests are recorded on the connection's thread. All other state is
+ * confined to tasks that run one at a time on the render threads.
  */
 @NullMarked
 package io.fairlead.server.adapter.xds;

@@ -15,6 +15,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
+import io.grpc.Status;
 import io.grpc.xds.XdsNameResolverProvider;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
@@ -121,6 +122,12 @@ class XdsAdapterTest {
 
             assertThat(told(stream.next().getResources(0)))
                     .containsExactly("east 192.0.2.1 3 HEALTHY", "west 192.0.2.2 1 DRAINING");
+
+            stream.send(request.toBuilder().addResourceNames("unknown").build());
+            assertThat(stream.next().getResourcesList()).hasSize(1);
+
+            stream.send(request.toBuilder().addResourceNames("x".repeat(5_000)).build());
+            assertThat(stream.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         }
     }
 

@@ -1,0 +1,57 @@
+package io.fairlead.server.adapter.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fairlead.server.adapter.xds.proto.Xds;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.MemoryBudget.Use;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class XdsLimitsTest {
+    private final MemoryBudget budget = new MemoryBudget(4 << 20, () -> 0);
+    private final XdsSubscription subscription =
+            new XdsSubscription(XdsResources.ENDPOINTS, budget, budget.open(Use.SUBSCRIPTIONS));
+
+    private static List<String> names(int count, int length) {
+        return IntStream.range(0, count).mapToObj(i -> i + "x".repeat(length)).toList();
+    }
+
+    private void subscribe(List<String> names) {
+        subscription.update(Xds.DeltaDiscoveryRequest.newBuilder()
+                .addAllResourceNamesSubscribe(names)
+                .build());
+    }
+
+    @Test
+    void a_long_name_is_refused() {
+        assertThatThrownBy(() -> subscribe(names(1, 5_000))).hasMessageContaining("xds_name_characters");
+    }
+
+    @Test
+    void the_names_of_all_requests_are_charged_by_bytes() {
+        subscribe(names(100, 4_000));
+        assertThatThrownBy(() -> subscribe(names(100, 4_001))).hasMessageContaining("subscription_memory_bytes");
+    }
+
+    @Test
+    void initial_versions_are_charged() {
+        Xds.DeltaDiscoveryRequest.Builder request = Xds.DeltaDiscoveryRequest.newBuilder();
+        names(200, 4_000).forEach(name -> request.putInitialResourceVersions(name, "1"));
+        assertThatThrownBy(() -> subscription.update(request.build()))
+                .hasMessageContaining("subscription_memory_bytes");
+    }
+
+    @Test
+    void an_acknowledgement_is_not_charged_again() {
+        Xds.DiscoveryRequest request = Xds.DiscoveryRequest.newBuilder()
+                .addAllResourceNames(names(100, 10))
+                .build();
+        subscription.update(request);
+        long charged = budget.bytes(Use.SUBSCRIPTIONS);
+        subscription.update(request);
+        assertThat(budget.bytes(Use.SUBSCRIPTIONS)).isPositive().isEqualTo(charged);
+    }
+}
