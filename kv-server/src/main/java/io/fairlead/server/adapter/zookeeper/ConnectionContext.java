@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.replica.Replica;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -12,5 +13,7 @@ record ConnectionContext(
         TreeCache treeCache,
         SessionTracker sessions,
         WatchTable watches,
+        TurnQueue turns,
+        FloodGate.Lane burstLane,
         ZooKeeperStats serverStats,
         Map<String, Runnable> sessionListeners) {}

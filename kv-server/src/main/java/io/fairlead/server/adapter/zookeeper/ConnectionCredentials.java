@@ -16,6 +16,8 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -40,8 +42,7 @@ import java.util.stream.Stream;
  * <p><b>Threads:</b> the adapter's event loop; any for {@link Caller}'s methods.
  */
 final class ConnectionCredentials implements Caller {
-    private static final int MAX_IDENTITIES = 32;
-    private static final int MAX_SECRET_BYTES = 2048;
+    private static final int IDENTITY_OVERHEAD_BYTES = 192;
 
     private final Replica replica;
     private final BasicAuthenticator authenticator;
@@ -49,6 +50,7 @@ final class ConnectionCredentials implements Caller {
     private final String address;
     private final Supplier<String> commonName;
     private final List<ZnodeAcl> identities = new ArrayList<>();
+    private final MemoryBudget.Account memory;
     private volatile String basicCredentials = "";
     private volatile String token = "";
 
@@ -58,6 +60,7 @@ final class ConnectionCredentials implements Caller {
         this.replica = replica;
         this.authenticator = authenticator;
         this.channel = channel;
+        memory = replica.memory().open(MemoryBudget.Use.SUBSCRIPTIONS);
         InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
         address = NetUtil.toSocketAddressString(remote);
         identities.add(Acls.identity("ip", remote.getAddress().getHostAddress()));
@@ -78,12 +81,23 @@ final class ConnectionCredentials implements Caller {
      * yields an identity that matches no ACL.
      */
     CompletionStage<Boolean> addAuth(String scheme, ByteString secret) {
-        if (!scheme.equals("digest") || secret.size() > MAX_SECRET_BYTES || identities.size() == MAX_IDENTITIES) {
+        if (!scheme.equals("digest")) {
             return completedFuture(scheme.equals("ip"));
+        }
+        if (secret.size() > ZooKeeperLimits.SECRET.max()) {
+            RefusalLog.exceeded(ZooKeeperLimits.SECRET, address);
+            return completedFuture(false);
         }
         String[] parts = secret.toStringUtf8().split(":", 2);
         ZnodeAcl identity = Acls.identity(scheme, parts[0] + ":" + digest("SHA-1", secret));
         if (!identities.contains(identity)) {
+            if (identities.size() == ZooKeeperLimits.IDENTITIES.max()) {
+                RefusalLog.exceeded(ZooKeeperLimits.IDENTITIES, address);
+                return completedFuture(false);
+            }
+            if (identities.size() > 1) { // The first digest is free, so that other clients cannot prevent a login.
+                memory.reserve(IDENTITY_OVERHEAD_BYTES + 2L * identity.getId().length());
+            }
             identities.add(identity);
         }
         return parts.length < 2
@@ -126,6 +140,16 @@ final class ConnectionCredentials implements Caller {
                         .toList();
     }
 
+    /** Releases the memory of the identities. */
+    void close() {
+        memory.close();
+    }
+
+    /** Whether the client is authenticated, or authentication is disabled. */
+    boolean isUser() {
+        return replica.allows(this, Need.USER);
+    }
+
     boolean canRead(KeyRange range) {
         return replica.allows(this, Need.reading(range));
     }
@@ -149,14 +173,20 @@ final class ConnectionCredentials implements Caller {
      * Converts a rejection by the store to a ZooKeeper error. Any other failure is rethrown and closes the connection,
      * because the request may have taken effect.
      */
-    static Reason toErrorReason(Throwable failure) {
+    Reason toErrorReason(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
-        return switch (WebErrors.of(cause).status()) {
-            case 401, 403 -> Reason.NO_AUTH;
-            case 413 -> Reason.BAD_ARGUMENTS;
-            case 429, 507 -> Reason.QUOTA_EXCEEDED;
-            default -> throw new CompletionException(cause);
-        };
+        Reason reason = cause instanceof LimitExceededException
+                ? Reason.QUOTA_EXCEEDED
+                : switch (WebErrors.of(cause).status()) {
+                    case 401, 403 -> Reason.NO_AUTH;
+                    case 413 -> Reason.BAD_ARGUMENTS;
+                    case 429, 507 -> Reason.QUOTA_EXCEEDED;
+                    default -> throw new CompletionException(cause);
+                };
+        if (reason != Reason.NO_AUTH) {
+            RefusalLog.log(cause, address);
+        }
+        return reason;
     }
 
     @Override

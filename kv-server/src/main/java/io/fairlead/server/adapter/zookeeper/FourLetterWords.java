@@ -40,7 +40,11 @@ record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection>
     }
 
     private static String listClients(Collection<ZooKeeperConnection> clients, boolean detailed) {
-        return clients.stream().map(one -> one.describe(detailed)).collect(Collectors.joining("", "", "\n"));
+        var unused = ZooKeeperLimits.LISTED_CLIENTS.isExceededBy(clients.size());
+        return clients.stream()
+                .limit(ZooKeeperLimits.LISTED_CLIENTS.max())
+                .map(one -> one.describe(detailed))
+                .collect(Collectors.joining("", "", "\n"));
     }
 
     private String mode() {

@@ -11,7 +11,6 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +30,20 @@ final class Jute {
         return in.readSlice(Math.max(0, in.readInt())).toString(UTF_8);
     }
 
-    static <T> List<T> readList(ByteBuf in, Function<ByteBuf, T> read) {
-        List<T> list = new ArrayList<>();
+    /** Reads an ACL. Of one that is too long, it keeps just enough for the store to reject it as invalid. */
+    static List<ZnodeAcl> readAcl(ByteBuf in) {
+        List<ZnodeAcl> acl = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-            list.add(read.apply(in));
+            ZnodeAcl entry = readAclEntry(in);
+            if (acl.size() <= ZooKeeperLimits.ACL_ENTRIES.max()) {
+                acl.add(entry);
+            }
         }
-        return list;
+        var unused = ZooKeeperLimits.ACL_ENTRIES.isExceededBy(acl.size());
+        return acl;
     }
 
-    static ZnodeAcl readAcl(ByteBuf in) {
+    private static ZnodeAcl readAclEntry(ByteBuf in) {
         return ZnodeAcl.newBuilder()
                 .setPermissions(in.readInt())
                 .setScheme(readString(in))
@@ -80,7 +84,9 @@ final class Jute {
 
     /** Reads the operations of a multi. {@code read} receives each type and reads the body from the same buffer. */
     static void readMultiOps(ByteBuf in, IntConsumer read) {
+        int count = 0;
         for (int type = in.readInt(); !in.readBoolean(); type = in.readInt()) {
+            ZooKeeperLimits.MULTI_OPS.check(++count);
             in.skipBytes(Integer.BYTES);
             read.accept(type);
         }

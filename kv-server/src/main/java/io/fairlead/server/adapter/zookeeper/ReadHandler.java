@@ -8,14 +8,13 @@ import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.ToIntBiFunction;
 
 /** Handles one connection's reads and watches, which this member serves locally. */
 final class ReadHandler implements WatchTable.Watcher {
-    private static final int MAX_WATCHES = 1_000_000;
-    private static final int MAX_MULTI_BYTES = 8 << 20;
-
     private final TreeCache treeCache;
     private final WatchTable watches;
     private final ConnectionCredentials credentials;
@@ -30,6 +29,7 @@ final class ReadHandler implements WatchTable.Watcher {
 
     void handle(int xid, int code, ByteBuf in, long session) {
         if (code == OpCode.SET_WATCHES || code == OpCode.SET_WATCHES2) {
+            // Clients ignore an error in this reply and would miss events, so a limit closes the connection instead.
             setWatches(in, code == OpCode.SET_WATCHES2);
         }
         replies.reply(xid, treeCache.zxid(), out -> {
@@ -83,7 +83,7 @@ final class ReadHandler implements WatchTable.Watcher {
         if (code == OpCode.GET_DATA) {
             Jute.writeData(out, node);
         } else {
-            Jute.writeStrings(out, treeCache.tree().childNames(path));
+            writeNames(treeCache.tree().childNames(path), out);
         }
         if (code != OpCode.GET_CHILDREN) {
             writeStat(path, node, out);
@@ -93,13 +93,28 @@ final class ReadHandler implements WatchTable.Watcher {
         }
     }
 
+    private void writeNames(Collection<String> names, ByteBuf out) {
+        long bytes = 0;
+        for (String name : names) {
+            bytes += Integer.BYTES + ByteBufUtil.utf8Bytes(name);
+        }
+        replies.checkSize(bytes);
+        Jute.writeStrings(out.ensureWritable((int) bytes), names);
+    }
+
     private void multiRead(ByteBuf in, ByteBuf out) {
+        int first = out.writerIndex();
+        long[] aclEntries = {0};
         Jute.readMultiOps(in, code -> {
             int start = out.writerIndex();
-            Reason.BAD_ARGUMENTS.unless(
-                    (code == OpCode.GET_DATA || code == OpCode.GET_CHILDREN) && start < MAX_MULTI_BYTES);
+            Reason.BAD_ARGUMENTS.unless((code == OpCode.GET_DATA || code == OpCode.GET_CHILDREN)
+                    && !ZooKeeperLimits.MULTI_READ.isExceededBy(start - first));
+            String path = Jute.readString(in);
+            Znode node = treeCache.tree().find(path);
+            aclEntries[0] += node == null ? 0 : node.getAclCount();
+            ZooKeeperLimits.MULTI_READ_ACL_ENTRIES.check(aclEntries[0]);
             try {
-                get(code, Jute.readString(in), in.readBoolean(), Jute.writeMultiHeader(out, code));
+                get(code, path, in.readBoolean(), Jute.writeMultiHeader(out, code));
             } catch (TreeException e) {
                 Jute.writeMultiError(out.writerIndex(start), e.reason().code());
             }
@@ -141,16 +156,18 @@ final class ReadHandler implements WatchTable.Watcher {
 
     private void getEphemerals(String prefix, long session, ByteBuf out) {
         DataTree tree = treeCache.tree();
-        Jute.writeStrings(
-                out,
+        writeNames(
                 tree.ephemerals().stream()
                         .filter(path ->
                                 path.startsWith(prefix) && tree.get(path).getOwner() == session)
-                        .toList());
+                        .toList(),
+                out);
     }
 
     private void watch(String path, int kind) {
-        Reason.QUOTA_EXCEEDED.unless(watches.size(this) < MAX_WATCHES);
+        if (kind == WatchTable.RECURSIVE || treeCache.tree().find(path) == null) {
+            ZooKeeperLimits.checkPath(path);
+        }
         watches.add(this, path, kind);
     }
 
@@ -178,7 +195,7 @@ final class ReadHandler implements WatchTable.Watcher {
 
     /**
      * Restores the watches of a reconnected client. A watch fires immediately if it missed a change after the client's
-     * last zxid.
+     * last zxid. Paths that the client may not read are skipped.
      */
     private void setWatches(ByteBuf in, boolean hasPersistent) {
         DataTree tree = treeCache.tree();
@@ -204,7 +221,11 @@ final class ReadHandler implements WatchTable.Watcher {
 
     private void restoreWatches(
             ByteBuf in, int kind, int eventIfAbsent, ToIntBiFunction<String, Znode> eventIfPresent) {
-        for (String path : Jute.readList(in, Jute::readString)) {
+        for (int left = in.readInt(); left > 0; left--) {
+            String path = Jute.readString(in);
+            if (!credentials.canRead(KeyRange.of(TreePaths.key(path)))) {
+                continue;
+            }
             Znode node = treeCache.tree().find(path);
             int missed = node == null ? eventIfAbsent : eventIfPresent.applyAsInt(path, node);
             if (missed == 0) {

@@ -6,7 +6,10 @@ import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.adapter.zookeeper.ServiceNodeCodec.ServiceNode;
+import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.FencingToken;
 import io.fairlead.server.service.registry.Instance;
@@ -14,7 +17,9 @@ import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,9 +29,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +40,42 @@ import org.jspecify.annotations.Nullable;
  * side are never overwritten by the other.
  */
 final class RegistryBridge {
+    /** Stands for the client in log lines. */
+    static final String LOG_NAME = "registry-synchronization";
+
     private static final int MAX_REGISTRATIONS = 200;
+    private static final int MAX_TREE_UPDATES = 10_000;
+
+    /** The time that one round may spend on parsing znodes. */
+    private static final long PARSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final TreeCache treeCache;
     private final Registry registry;
     private final ServiceNodeCodec codec;
     private final Executor loop;
-    private final Memo<Znode, Optional<Instance>> instances = new Memo<>();
+    private final Memo<Znode, NodeState> states = new Memo<>();
     private final Memo<Instance, Optional<ServiceNode>> nodes = new Memo<>();
+    private long parseNanosLeft;
+    private boolean hasWorkLeft;
+    private long workDueNanos;
+
+    /** What is known about one version of a znode. The parsed instance is not kept, as it can be many times larger. */
+    private static final class NodeState {
+        boolean isParsed;
+
+        /** Null if the znode describes no instance. */
+        @Nullable
+        InstanceKey key;
+
+        /** The revision of the registry's instance that was last found to match. */
+        long matchedRevision = -1;
+
+        long retryDelayNanos;
+        long retryAtNanos;
+    }
 
     /** Caches conversions by object identity from one round to the next. */
     private static final class Memo<K, V> {
@@ -68,8 +101,19 @@ final class RegistryBridge {
         this.loop = loop;
     }
 
+    /** Whether an earlier round has postponed work that is now due. */
+    boolean hasWorkDue() {
+        return hasWorkLeft && System.nanoTime() - workDueNanos >= 0;
+    }
+
+    private void postponeUntil(long nanos) {
+        workDueNanos = hasWorkLeft && workDueNanos - nanos < 0 ? workDueNanos : nanos;
+        hasWorkLeft = true;
+    }
+
     /** Runs one round as the leader of {@code term}. Its changes trigger another round, which does what remains. */
     CompletionStage<?> reconcile(long term) {
+        hasWorkLeft = false;
         return treeCache
                 .sync(Caller.SERVER, Need.NOTHING)
                 .thenCompose(any -> registry.snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LINEARIZABLE))
@@ -88,7 +132,12 @@ final class RegistryBridge {
     private CompletionStage<?> write(long term, List<TreeOp> ops) {
         Predicate<TreeOp> deletes = op -> op.getType() == TreeOp.Type.DELETE;
         return treeCache
-                .writeEach(term, ops.stream().filter(deletes.negate()).toList())
+                .writeEach(
+                        term,
+                        ops.stream()
+                                .filter(deletes.negate())
+                                .limit(MAX_TREE_UPDATES)
+                                .toList())
                 .thenCombine(
                         treeCache.writeEach(term, ops.stream().filter(deletes).toList()), (one, other) -> true);
     }
@@ -98,33 +147,99 @@ final class RegistryBridge {
     }
 
     private CompletionStage<Void> syncToRegistry(RegistrySnapshot snapshot, DataTree tree, long term) {
-        Map<InstanceKey, Instance> wanted = new HashMap<>();
+        parseNanosLeft = PARSE_NANOS;
+        Map<InstanceKey, String> wanted = new HashMap<>();
+        Set<String> unparsed = new HashSet<>();
         codec.instancePaths(tree)
                 .filter(path -> !tree.get(path).getOfRegistry())
-                .forEach(path -> instances
-                        .get(tree.get(path), node -> codec.toInstance(path, node))
-                        .ifPresent(instance -> wanted.put(instance.key(), instance)));
-        instances.endRound();
-        Stream<CompletionStage<?>> registrations = wanted.values().stream()
-                .filter(instance -> needsRegistration(instance, snapshot.find(instance.key())))
-                .limit(MAX_REGISTRATIONS)
-                .map(instance -> registry.register(FencingToken.of(snapshot.find(instance.key()), term), instance));
-        Stream<CompletionStage<?>> evictions = snapshot.instances()
+                .forEach(path -> {
+                    NodeState state = states.get(tree.get(path), any -> new NodeState());
+                    if (!state.isParsed && hasParseTime()) {
+                        state.key = parse(path, tree).map(Instance::key).orElse(null);
+                        state.isParsed = true;
+                    }
+                    if (!state.isParsed) {
+                        unparsed.add(path);
+                    } else if (state.key != null) {
+                        wanted.put(state.key, path);
+                    }
+                });
+        parseNanosLeft = PARSE_NANOS;
+        List<CompletionStage<?>> changes = new ArrayList<>();
+        wanted.forEach((key, path) -> {
+            RegisteredInstance existing = snapshot.find(key);
+            NodeState state = states.get(tree.get(path), any -> new NodeState());
+            if (changes.size() < MAX_REGISTRATIONS && mayDiffer(state, existing) && isDue(state) && hasParseTime()) {
+                Instance instance = parse(path, tree).orElseThrow();
+                if (existing != null
+                        && comparedFields(instance)
+                                .equals(comparedFields(existing.instance().withoutOverrides()))) {
+                    state.matchedRevision = existing.revision();
+                } else {
+                    changes.add(register(state, FencingToken.of(existing, term), instance));
+                }
+            }
+        });
+        states.endRound();
+        snapshot.instances()
                 .map(RegisteredInstance::instance)
-                .filter(instance -> isFromTree(instance) && !wanted.containsKey(instance.key()))
+                .filter(instance -> isFromTree(instance)
+                        && !wanted.containsKey(instance.key())
+                        && !unparsed.contains(instance.extras().get(ServiceNodeCodec.PATH_EXTRA)))
                 .limit(MAX_REGISTRATIONS)
-                .map(instance -> registry.evict(
-                        FencingToken.of(snapshot.find(instance.key()), term), instance.key(), "znode deleted"));
-        return CompletableFuture.allOf(Stream.concat(registrations, evictions)
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture<?>[]::new));
+                .forEach(instance -> changes.add(registry.evict(
+                        FencingToken.of(snapshot.find(instance.key()), term), instance.key(), "znode deleted")));
+        return CompletableFuture.allOf(
+                changes.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
     }
 
-    private static boolean needsRegistration(Instance wanted, @Nullable RegisteredInstance existing) {
-        return existing == null
-                || (isFromTree(existing.instance())
-                        && !comparedFields(wanted)
-                                .equals(comparedFields(existing.instance().withoutOverrides())));
+    private boolean hasParseTime() {
+        if (parseNanosLeft <= 0) {
+            postponeUntil(System.nanoTime());
+        }
+        return parseNanosLeft > 0;
+    }
+
+    private Optional<Instance> parse(String path, DataTree tree) {
+        long start = System.nanoTime();
+        Optional<Instance> instance = codec.toInstance(path, tree.get(path));
+        parseNanosLeft -= System.nanoTime() - start;
+        return instance;
+    }
+
+    private static boolean mayDiffer(NodeState state, @Nullable RegisteredInstance existing) {
+        return existing == null || (isFromTree(existing.instance()) && existing.revision() != state.matchedRevision);
+    }
+
+    private boolean isDue(NodeState state) {
+        boolean isDue = state.retryDelayNanos == 0 || System.nanoTime() - state.retryAtNanos >= 0;
+        if (!isDue) {
+            postponeUntil(state.retryAtNanos);
+        }
+        return isDue;
+    }
+
+    /** An instance that the registry rejects is retried less and less often, so that it does not hold up the others. */
+    private CompletionStage<?> register(NodeState state, FencingToken token, Instance instance) {
+        return CompletableFuture.completedFuture(instance)
+                .thenCompose(same -> registry.register(token, same))
+                .handleAsync(
+                        (any, failure) -> {
+                            if (failure == null) {
+                                state.retryDelayNanos = 0;
+                                return true;
+                            }
+                            Throwable cause = Failures.unwrap(failure);
+                            if (cause instanceof LimitExceededException || cause instanceof RefusedException) {
+                                RefusalLog.log(cause, LOG_NAME);
+                            }
+                            state.retryDelayNanos =
+                                    Math.min(LAST_RETRY_NANOS, Math.max(FIRST_RETRY_NANOS, 2 * state.retryDelayNanos));
+                            state.retryAtNanos = System.nanoTime() + state.retryDelayNanos;
+                            postponeUntil(state.retryAtNanos);
+                            return false;
+                        },
+                        loop);
     }
 
     private static List<Object> comparedFields(Instance instance) {

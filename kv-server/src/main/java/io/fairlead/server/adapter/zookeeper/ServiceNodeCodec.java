@@ -9,6 +9,8 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -53,18 +55,23 @@ record ServiceNodeCodec(String servicesPath) {
     /** Converts a node to an instance. The result is empty if the node does not describe one. */
     Optional<Instance> toInstance(String path, Znode node) {
         try {
+            ZooKeeperLimits.SERVICE_NODE.check(
+                    (long) path.length() + node.getData().size());
             Instance instance = (path.startsWith(DUBBO + "/") ? fromDubbo(path) : fromCurator(path, node))
                     .extras(Map.of(PATH_EXTRA, path))
                     .build();
             var unused = instance.key(); // checks the names
             return Optional.of(instance);
+        } catch (LimitExceededException e) {
+            RefusalLog.log(e, RegistryBridge.LOG_NAME);
+            return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
     private static InstanceBuilder fromCurator(String path, Znode node) throws IOException {
-        JsonNode json = Json.MAPPER.readTree(node.getData().newInput());
+        JsonNode json = RequestJson.parse(node.getData().toByteArray());
         Map<String, String> metadata = new HashMap<>();
         json.at("/payload/metadata")
                 .properties()
@@ -121,7 +128,8 @@ record ServiceNodeCodec(String servicesPath) {
         boolean isDubbo = instance.service().startsWith(PROVIDERS + ":")
                 && instance.metadata().containsKey("protocol");
         return Optional.of(isDubbo ? forDubbo(instance) : forCurator(instance))
-                .filter(serviceNode -> TreePaths.isValid(serviceNode.path));
+                .filter(serviceNode ->
+                        TreePaths.isValid(serviceNode.path) && ZooKeeperLimits.allowsPath(serviceNode.path));
     }
 
     private static ServiceNode forDubbo(Instance instance) {

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  */
 record SessionTracker(Replica replica, TreeCache treeCache) {
     static final int MIN_TIMEOUT_MILLIS = 4_000;
-    static final int MAX_TIMEOUT_MILLIS = 40_000;
+    static final int MAX_TIMEOUT_MILLIS = ZooKeeperLimits.SESSION_TIMEOUT.maxInt();
     private static final int PASSWORD_BYTES = 16;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -36,7 +36,9 @@ record SessionTracker(Replica replica, TreeCache treeCache) {
     }
 
     CompletionStage<Session> create(int requestedMillis) {
-        int timeout = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, requestedMillis));
+        int timeout = Math.max(
+                MIN_TIMEOUT_MILLIS,
+                ZooKeeperLimits.SESSION_TIMEOUT.isExceededBy(requestedMillis) ? MAX_TIMEOUT_MILLIS : requestedMillis);
         byte[] password = new byte[PASSWORD_BYTES];
         RANDOM.nextBytes(password);
         return StoreOps.grantLease(replica, Caller.SERVER, (timeout + 999) / 1000)

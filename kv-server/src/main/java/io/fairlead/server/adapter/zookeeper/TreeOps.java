@@ -1,15 +1,28 @@
 package io.fairlead.server.adapter.zookeeper;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvError;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TreeWriteResult;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.kv.tree.TreeWrites;
+import io.fairlead.server.auth.AuthException;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
-/** Builds tree operations that do not come from the ZooKeeper wire protocol. */
+/** Builds and submits tree operations. */
 final class TreeOps {
     private TreeOps() {}
 
@@ -40,5 +53,27 @@ final class TreeOps {
 
     static TreeOp.Builder delete(String path) {
         return TreeOp.newBuilder().setType(TreeOp.Type.DELETE).setPath(path).setVersion(-1);
+    }
+
+    /**
+     * Submits writes, unless the caller lacks the permission: the store would reject them too, but only after every
+     * member has logged them. The permission may be new, so this member catches up before it rejects them.
+     */
+    static CompletionStage<List<TreeWriteResult>> writeIfAllowed(
+            Replica replica, TreeCache treeCache, Caller caller, TreeRequest.Builder request) {
+        Need need = TreeWrites.need(request.getWritesList());
+        if (replica.allows(caller, need)) {
+            return treeCache.write(caller, request);
+        }
+        return replica.read(caller, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, any -> need)
+                .thenCompose(same -> replica.allows(caller, need)
+                        ? treeCache.write(caller, request)
+                        : replica.written(
+                                caller,
+                                request.build(),
+                                CompletableFuture.failedFuture(new AuthException(
+                                        replica.user(caller).isEmpty()
+                                                ? KvError.USER_EMPTY
+                                                : KvError.PERMISSION_DENIED))));
     }
 }

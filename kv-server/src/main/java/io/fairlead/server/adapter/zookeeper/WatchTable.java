@@ -5,11 +5,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.limits.MemoryBudget;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The watches registered on this member. They are not persisted: clients re-register them on reconnect. */
@@ -29,8 +30,15 @@ final class WatchTable {
     static final int DATA_CHANGED = 3;
     static final int CHILDREN_CHANGED = 4;
 
+    /** The heap of one watched path of one watcher, apart from its characters. */
+    private static final int WATCH_BYTES = 240;
+
+    private final MemoryBudget budget;
     private final Map<String, Map<Watcher, Integer>> byPath = new HashMap<>();
-    private final Map<Watcher, Set<String>> byWatcher = new HashMap<>();
+    private final Map<Watcher, WatchedPaths> byWatcher = new HashMap<>();
+
+    /** The paths are in a tree because a hash table would keep its size after they are removed and released. */
+    private record WatchedPaths(Set<String> paths, MemoryBudget.Account memory) {}
 
     /** Receives the watch events of one connection. */
     interface Watcher {
@@ -40,9 +48,24 @@ final class WatchTable {
         void onEvent(int event, String path, Znode node, long zxid);
     }
 
+    WatchTable(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Adds a watch, or throws a {@code LimitExceededException}. */
     void add(Watcher watcher, String path, int kind) {
+        WatchedPaths watched = byWatcher.computeIfAbsent(
+                watcher, any -> new WatchedPaths(new TreeSet<>(), budget.open(MemoryBudget.Use.SUBSCRIPTIONS)));
+        if (!has(watcher, path, ANY)) {
+            ZooKeeperLimits.WATCHES.check(watched.paths.size() + 1L);
+            watched.memory.reserve(cost(path));
+            watched.paths.add(path);
+        }
         byPath.computeIfAbsent(path, any -> new HashMap<>(2)).merge(watcher, kind, (one, other) -> one | other);
-        byWatcher.computeIfAbsent(watcher, any -> new HashSet<>()).add(path);
+    }
+
+    private static long cost(String path) {
+        return WATCH_BYTES + 2L * path.length();
     }
 
     boolean has(Watcher watcher, String path, int kinds) {
@@ -60,23 +83,29 @@ final class WatchTable {
             return;
         }
         watchers.remove(watcher);
-        requireNonNull(byWatcher.get(watcher)).remove(path);
+        WatchedPaths watched = requireNonNull(byWatcher.get(watcher));
+        watched.paths.remove(path);
+        watched.memory.release(cost(path));
         if (watchers.isEmpty()) {
             byPath.remove(path);
         }
     }
 
     void removeAll(Watcher watcher) {
-        List.copyOf(byWatcher.getOrDefault(watcher, Set.of())).forEach(path -> remove(watcher, path, ANY));
-        byWatcher.remove(watcher);
-    }
-
-    int size(Watcher watcher) {
-        return byWatcher.getOrDefault(watcher, Set.of()).size();
+        WatchedPaths watched = byWatcher.remove(watcher);
+        if (watched != null) {
+            watched.memory.close();
+            watched.paths.forEach(path -> byPath.computeIfPresent(path, (same, watchers) -> {
+                watchers.remove(watcher);
+                return watchers.isEmpty() ? null : watchers;
+            }));
+        }
     }
 
     int size() {
-        return byWatcher.values().stream().mapToInt(Set::size).sum();
+        return byWatcher.values().stream()
+                .mapToInt(watched -> watched.paths.size())
+                .sum();
     }
 
     String summary() {
@@ -111,8 +140,14 @@ final class WatchTable {
         collect(path, oneShotKinds | PERSISTENT, matched);
         matched.forEach(watcher -> remove(watcher, path, oneShotKinds));
         if (event != CHILDREN_CHANGED) {
-            for (String above = path; !above.equals("/"); above = TreePaths.parent(above)) {
-                collect(above, RECURSIVE, matched);
+            collect(path, RECURSIVE, matched);
+            // A key that was written through the etcd API can be far deeper than any recursive watch.
+            int end = path.indexOf('/', 1);
+            for (int depth = 0;
+                    end > 0 && end <= ZooKeeperLimits.PATH_LENGTH.max() && depth < ZooKeeperLimits.PATH_DEPTH.max();
+                    depth++) {
+                collect(path.substring(0, end), RECURSIVE, matched);
+                end = path.indexOf('/', end + 1);
             }
             collect("/", RECURSIVE, matched);
         }

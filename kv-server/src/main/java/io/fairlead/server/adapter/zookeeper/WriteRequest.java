@@ -27,6 +27,7 @@ record WriteRequest(int xid, boolean isMulti, List<Integer> types, TreeWrite tre
     private static final int SEQUENTIAL_WITH_TTL = 6;
     private static final long MAX_TTL_MILLIS = 0xFF_FFFF_FFFFL;
 
+    /** Decodes a request. Throws a {@code LimitExceededException} for a path or a multi that is too large. */
     static WriteRequest read(ByteBuf in, long session) {
         int xid = in.readInt();
         int code = in.readInt();
@@ -55,7 +56,7 @@ record WriteRequest(int xid, boolean isMulti, List<Integer> types, TreeWrite tre
                 op.setType(TreeOp.Type.SET_DATA).setNode(readData(in)).setVersion(in.readInt());
             case OpCode.SET_ACL ->
                 op.setType(TreeOp.Type.SET_ACL)
-                        .setNode(Znode.newBuilder().addAllAcl(Jute.readList(in, Jute::readAcl)))
+                        .setNode(Znode.newBuilder().addAllAcl(Jute.readAcl(in)))
                         .setVersion(in.readInt());
             default -> throw new TreeException(Reason.MARSHALLING_ERROR);
         };
@@ -67,7 +68,8 @@ record WriteRequest(int xid, boolean isMulti, List<Integer> types, TreeWrite tre
     }
 
     private static TreeOp.Builder readCreate(TreeOp.Builder op, int type, ByteBuf in, long session) {
-        Znode.Builder node = readData(in).addAllAcl(Jute.readList(in, Jute::readAcl));
+        ZooKeeperLimits.checkPath(op.getPath());
+        Znode.Builder node = readData(in).addAllAcl(Jute.readAcl(in));
         int mode = in.readInt();
         long ttl = type == OpCode.CREATE_TTL ? in.readLong() : 0;
         if (mode < 0 || mode > SEQUENTIAL_WITH_TTL || (mode >= WITH_TTL) != (ttl > 0) || ttl > MAX_TTL_MILLIS) {

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
@@ -25,23 +26,28 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.ResponseBuffer;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.Replica;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** HTTP routes for znodes, with the paths and parameters of ZooKeeper's REST gateway. <b>Threads:</b> any. */
 record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
-    private static final int MAX_DATA_BYTES = 1_000_000;
-    private static final int MAX_PATH_LENGTH = 2048;
-
     void addTo(WebRoutes routes) {
         String nodes = "/znodes/v1/{path*}";
         routes.add("GET", nodes, withPath(this::get))
@@ -55,13 +61,8 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
             String rawPath = "/" + request.parameter("path") + "/"
                     + request.query().find("name").orElse("");
             String path = rawPath.replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
-            if (path.length() > MAX_PATH_LENGTH || request.body().plain().length > MAX_DATA_BYTES) {
-                throw new WebException(
-                        413,
-                        "znode too large: the limit is " + MAX_PATH_LENGTH + " characters for the path and "
-                                + MAX_DATA_BYTES
-                                + " bytes for the data");
-            }
+            ZooKeeperLimits.HTTP_PATH.check(path.length());
+            ZooKeeperLimits.HTTP_DATA.check(request.body().plain().length);
             return handler.apply(request, path)
                     .exceptionally(failure -> Failures.unwrap(failure) instanceof TreeException known
                             ? errorResponse(known.reason(), path)
@@ -91,35 +92,64 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
     private CompletionStage<WebResponse> get(WebRequest request, String path) {
         return treeCache
                 .sync(request.caller(), Need.reading(KeyRange.of(TreePaths.key(path))))
-                .thenApplyAsync(
-                        any -> {
-                            DataTree tree = treeCache.tree();
-                            Znode node = tree.get(path);
-                            Reason.NO_AUTH.unless(Acls.allows(node, Acls.READ, identities(request.caller())));
-                            ObjectNode json = Json.MAPPER.createObjectNode().put("path", path);
-                            if ("children".equals(request.query().get("view"))) {
-                                return WebResponse.json(
-                                        200, json.putPOJO("children", new TreeSet<>(tree.childNames(path))) + "\n");
-                            }
-                            if (request.query().isEnabled("raw")
-                                    || "application/octet-stream"
-                                            .equals(request.headers().get("accept"))) {
-                                return WebResponse.of(
-                                        200,
-                                        "application/octet-stream",
-                                        HttpBody.of(node.getData().toByteArray()));
-                            }
-                            if (node.getData().isValidUtf8()) {
-                                json.put("data", node.getData().toStringUtf8());
-                            } else {
-                                json.put("data64", node.getData().toByteArray());
-                            }
-                            return withStat(200, json, node, tree.childStats(path, node));
-                        },
-                        loop);
+                .thenComposeAsync(any -> read(request, path), loop);
     }
 
-    private static WebResponse withStat(int status, ObjectNode json, Znode node, ZnodeChildren children) {
+    private CompletionStage<WebResponse> read(WebRequest request, String path) {
+        DataTree tree = treeCache.tree();
+        Znode node = tree.get(path);
+        Reason.NO_AUTH.unless(Acls.allows(node, Acls.READ, identities(request.caller())));
+        ObjectNode json = Json.MAPPER.createObjectNode().put("path", path);
+        if ("children".equals(request.query().get("view"))) {
+            String[] names = tree.childNames(path).toArray(String[]::new);
+            return render(8L * names.length, () -> {
+                Arrays.sort(names);
+                return json.putPOJO("children", names);
+            });
+        }
+        ByteString data = node.getData();
+        if (request.query().isEnabled("raw")
+                || "application/octet-stream".equals(request.headers().get("accept"))) {
+            return CompletableFuture.completedFuture(
+                    WebResponse.of(200, "application/octet-stream", HttpBody.of(data.toByteArray())));
+        }
+        ZnodeChildren stats = tree.childStats(path, node);
+        return render(
+                data.size(),
+                () -> withStat(
+                        data.isValidUtf8()
+                                ? json.put("data", data.toStringUtf8())
+                                : json.put("data64", data.toByteArray()),
+                        node,
+                        stats));
+    }
+
+    /** Builds a response off the event loop. {@code keptBytes} is the memory that it holds until then. */
+    private CompletionStage<WebResponse> render(long keptBytes, Supplier<ObjectNode> json) {
+        MemoryBudget.Account kept = replica.memory().open(MemoryBudget.Use.RESPONSES);
+        if (keptBytes > MemoryBudget.SMALL_BYTES) {
+            kept.reserve(keptBytes);
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (kept;
+                            ResponseBuffer out = new ResponseBuffer(replica.memory())) {
+                        Json.MAPPER
+                                .writer()
+                                .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+                                .writeValue(out, json.get());
+                        out.write('\n');
+                        return WebResponse.of(200, WebResponse.JSON, HttpBody.of(out.toByteArray()));
+                    } catch (IOException e) {
+                        throw e.getCause() instanceof LimitExceededException exceeded
+                                ? exceeded
+                                : new UncheckedIOException(e);
+                    }
+                },
+                WorkerPools.RENDER);
+    }
+
+    private static ObjectNode withStat(ObjectNode json, Znode node, ZnodeChildren children) {
         json.put("czxid", node.getCzxid())
                 .put("mzxid", node.getMzxid())
                 .put("ctime", node.getCtime())
@@ -130,7 +160,7 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
         json.put("ephemeralOwner", node.getOwner())
                 .put("numChildren", children.getPresent())
                 .put("pzxid", children.getPzxid());
-        return WebResponse.json(status, json + "\n");
+        return json;
     }
 
     /** Creates a node and any missing ancestors. */
@@ -141,6 +171,7 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
                     "ephemeral znodes are not supported over HTTP; use ?ttl=SECONDS and write the znode again"
                             + " before it expires");
         }
+        ZooKeeperLimits.checkPath(path);
         Znode.Builder node = Znode.newBuilder()
                 .setData(ByteString.copyFrom(request.body().plain()))
                 .setTtlMillis(1000 * request.query().number("ttl", 0, 1, 1_000_000_000));
@@ -200,7 +231,7 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
     private CompletionStage<List<TreeWriteResult>> execute(WebRequest request, Stream<TreeOp> ops) {
         TreeRequest.Builder all = TreeRequest.newBuilder().addAllIdentities(identities(request.caller()));
         ops.forEach(op -> all.addWrites(TreeWrite.newBuilder().addOps(op)));
-        return treeCache.write(request.caller(), all).thenApply(results -> {
+        return TreeOps.writeIfAllowed(replica, treeCache, request.caller(), all).thenApply(results -> {
             Reason.QUOTA_EXCEEDED.unless(results.size() == all.getWritesCount());
             return results;
         });
@@ -214,11 +245,13 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
         }
         TreeOpResult done = last.getOps(0);
         return done.hasNode()
-                ? withStat(
+                ? WebResponse.json(
                         status,
-                        Json.MAPPER.createObjectNode().put("path", done.getPath()),
-                        done.getNode(),
-                        done.getChildren())
+                        withStat(
+                                        Json.MAPPER.createObjectNode().put("path", done.getPath()),
+                                        done.getNode(),
+                                        done.getChildren())
+                                + "\n")
                 : WebResponse.empty(status);
     }
 }

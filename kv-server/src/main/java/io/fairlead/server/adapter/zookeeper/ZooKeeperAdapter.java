@@ -4,6 +4,7 @@ import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.zookeeper.ZooKeeperRules;
@@ -67,7 +68,9 @@ public final class ZooKeeperAdapter {
                 loop,
                 treeCache,
                 new SessionTracker(replica, treeCache),
-                new WatchTable(),
+                new WatchTable(replica.memory()),
+                new TurnQueue(eventLoop),
+                new FloodGate.Lane(),
                 new ZooKeeperStats(),
                 new HashMap<>());
         fourLetterWords = new FourLetterWords(shared, connections, rules.port());
@@ -86,13 +89,13 @@ public final class ZooKeeperAdapter {
     /** Serves a new connection. {@code commonName} supplies the user from the client certificate, once presented. */
     public void serve(Channel channel, Supplier<String> commonName) {
         ZooKeeperConnection connection = new ZooKeeperConnection(
-                shared, channel, new ConnectionCredentials(shared.replica(), authenticator, channel, commonName));
+                shared,
+                channel,
+                new ConnectionCredentials(shared.replica(), authenticator, channel, commonName),
+                fourLetterWords);
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
-        channel.pipeline()
-                .addLast(
-                        new FrameDecoder(word -> fourLetterWords.execute(word, connection.canReadAllKeys())),
-                        connection);
+        connection.start();
     }
 
     private void tick() {
@@ -113,7 +116,7 @@ public final class ZooKeeperAdapter {
         CompletionStage<?> work;
         if (!expired.isEmpty()) {
             work = shared.treeCache().writeEach(term, expired);
-        } else if (haveServicesChanged) {
+        } else if (haveServicesChanged || bridge.hasWorkDue()) {
             haveServicesChanged = false;
             work = bridge.reconcile(term);
         } else {

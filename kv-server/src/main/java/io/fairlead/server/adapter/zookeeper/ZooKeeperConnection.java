@@ -11,17 +11,21 @@ import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.server.adapter.zookeeper.SessionTracker.Session;
+import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.Limit;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.FloodGate;
+import io.fairlead.server.replica.ForwardingCaller;
+import io.fairlead.server.replica.RefusedException;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,10 +40,15 @@ import org.slf4j.LoggerFactory;
  */
 final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
-    private static final int MAX_QUEUED = 2_000;
-    private static final int MAX_QUEUED_BYTES = 2 << 20;
+    private static final int MAX_QUEUED = 20_000;
     private static final int BATCH_BYTES = 128 << 10;
-    private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int BATCH_WRITES = 2_000;
+
+    /** A batch with more writes than this is a burst, which the writes of other clients may overtake. */
+    private static final int BURST_WRITES = 16;
+
+    /** A connection that uses the event loop for longer than this continues in the {@link TurnQueue}. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final ConnectionContext shared;
     private final Channel channel;
@@ -49,32 +58,64 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     private final ReadHandler reads;
     private final Runnable evict = this::close;
     private final long openedAt = System.nanoTime();
-    private final Queue<ByteBuf> queued = new ArrayDeque<>();
+    private final FrameDecoder decoder = new FrameDecoder();
+    private final RequestQueue queued;
+    private final FourLetterWords fourLetterWords;
     private Session session = Session.EXPIRED;
     private @Nullable SessionLiveness liveness;
 
     /** Sends the reply of an operation that has completed. */
     private @Nullable Runnable pendingReply;
 
-    private int queuedBytes;
+    private long unfinishedFrame = -1;
+    private long unfinishedSince;
+    private boolean isCostly;
+    private boolean waitsForTurn;
     private boolean isWaiting;
     private boolean isProcessing;
     private boolean isClosingSession;
 
-    ZooKeeperConnection(ConnectionContext shared, Channel channel, ConnectionCredentials credentials) {
+    ZooKeeperConnection(
+            ConnectionContext shared,
+            Channel channel,
+            ConnectionCredentials credentials,
+            FourLetterWords fourLetterWords) {
         this.shared = shared;
         this.channel = channel;
         this.credentials = credentials;
+        this.fourLetterWords = fourLetterWords;
         stats = new ConnectionStats(shared.serverStats());
-        replies = new ReplyWriter(channel, stats);
+        replies = new ReplyWriter(channel, stats, shared.replica().memory(), credentials.address());
+        queued = new RequestQueue(shared.replica().memory(), decoder, replies::disconnect);
         reads = new ReadHandler(shared.treeCache(), shared.watches(), credentials, replies);
+    }
+
+    /** Starts to serve the channel. */
+    void start() {
+        // The memory is checked after each read, so that a client gets at most one buffer ahead of it.
+        channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1));
+        ChannelInboundHandlerAdapter progress = new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object input) {
+                queued.markProgress(((ByteBuf) input).readableBytes());
+                context.fireChannelRead(input);
+            }
+        };
+        channel.pipeline().addLast(progress, decoder, this);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
-        byte[] bytes = (byte[]) frame;
-        queued.add(Unpooled.wrappedBuffer(bytes));
-        queuedBytes += bytes.length;
+        if (frame instanceof String word) {
+            pendingReply = () -> replies.writeLast(fourLetterWords.execute(word, credentials.canRead(KeyRange.all())));
+            isCostly = word.equals("cons"); // formats every connection
+            return;
+        }
+        if (queued.size() >= MAX_QUEUED) {
+            close(); // Netty reads all remaining input of a client that has closed its socket.
+            return;
+        }
+        queued.add((byte[]) frame);
         stats.recordReceived();
         if (liveness != null) {
             liveness.recordActivity();
@@ -83,7 +124,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        tick();
+        checkDeadlines();
         processQueue();
     }
 
@@ -99,6 +140,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        queued.close();
+        credentials.close();
         shared.watches().removeAll(reads);
         if (shared.sessionListeners().remove(TreePaths.session(session.id()), evict)
                 && liveness != null
@@ -108,9 +151,24 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     }
 
     void tick() {
+        checkDeadlines();
+        if (queued.waitsForMemory()) {
+            processQueue();
+        }
+    }
+
+    private void checkDeadlines() {
         long now = System.nanoTime();
+        if (decoder.unfinishedFrame() != unfinishedFrame || !queued.isEmpty()) {
+            unfinishedFrame = decoder.unfinishedFrame();
+            unfinishedSince = now;
+        }
         SessionLiveness currentLiveness = liveness;
-        if (currentLiveness == null ? now - openedAt > HANDSHAKE_NANOS : currentLiveness.isRenewalOverdue(now)) {
+        if (currentLiveness == null && hasPassed(ZooKeeperLimits.HANDSHAKE_TIME, now - openedAt)) {
+            closeBecauseOf(ZooKeeperLimits.HANDSHAKE_TIME);
+        } else if (unfinishedFrame >= 0 && hasPassed(ZooKeeperLimits.REQUEST_TIME, now - unfinishedSince)) {
+            closeBecauseOf(ZooKeeperLimits.REQUEST_TIME);
+        } else if (currentLiveness != null && currentLiveness.isRenewalOverdue(now)) {
             close();
         } else if (currentLiveness != null && currentLiveness.tryStartRenewal(now)) {
             credentials.refreshToken();
@@ -129,31 +187,36 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private static boolean hasPassed(Limit seconds, long nanos) {
+        return nanos > TimeUnit.SECONDS.toNanos(seconds.max());
+    }
+
+    private void closeBecauseOf(Limit limit) {
+        RefusalLog.exceeded(limit, credentials.address());
+        close();
+    }
+
     private void processQueue() {
-        if (isProcessing) {
+        process(!isCostly);
+    }
+
+    private void process(boolean hasTurn) {
+        if (isProcessing || !channel.isOpen()) {
             return;
         }
         isProcessing = true;
         try {
-            while (!isWaiting
-                    && (pendingReply != null || !queued.isEmpty())
-                    && channel.isOpen()
-                    && channel.isWritable()) {
-                if (liveness != null && !isClosingSession && !liveness.canRespond(System.nanoTime())) {
-                    liveness.recordActivity();
-                    break;
-                }
-                Runnable reply = pendingReply;
-                pendingReply = null;
-                if (reply != null) {
-                    reply.run();
-                } else if (liveness == null) {
-                    connect(dequeue());
-                } else {
-                    processNext();
-                }
+            if (hasTurn) {
+                takeTurn();
             }
-            channel.config().setAutoRead(queued.size() < MAX_QUEUED && queuedBytes < MAX_QUEUED_BYTES);
+            if (isCostly && !waitsForTurn && canProceed()) {
+                waitsForTurn = true;
+                shared.turns().add(() -> {
+                    waitsForTurn = false;
+                    process(true);
+                });
+            }
+            updateReading();
         } catch (RuntimeException e) {
             fail(e);
         } finally {
@@ -161,10 +224,53 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private ByteBuf dequeue() {
-        ByteBuf frame = queued.remove();
-        queuedBytes -= frame.readableBytes();
-        return frame;
+    private void takeTurn() {
+        long start = System.nanoTime();
+        while (canProceed()) {
+            Runnable reply = pendingReply;
+            pendingReply = null;
+            if (reply != null) {
+                reply.run();
+            } else if (liveness == null) {
+                ByteBuf request = queued.first();
+                queued.removeFirst();
+                connect(request);
+            } else {
+                processNext();
+            }
+            isCostly = System.nanoTime() - start > TURN_NANOS;
+            if (isCostly) {
+                return;
+            }
+        }
+    }
+
+    private boolean canProceed() {
+        if (isWaiting || (pendingReply == null && queued.isEmpty()) || !channel.isOpen() || !channel.isWritable()) {
+            return false;
+        }
+        if (liveness != null && !isClosingSession && !liveness.canRespond(System.nanoTime())) {
+            liveness.recordActivity();
+            return false;
+        }
+        return true;
+    }
+
+    /** Suspends or resumes reading. A large request is read only for a user, so it waits for a preceding addauth. */
+    private void updateReading() {
+        boolean isIdle = !isWaiting && pendingReply == null && queued.isEmpty();
+        boolean isLarge = decoder.announcedBytes() > ZooKeeperLimits.ANONYMOUS_REQUEST.max();
+        boolean isAdmitted = (isIdle && !isLarge) || (liveness != null && credentials.isUser());
+        if (!isAdmitted && isIdle) {
+            refuseAnonymous(decoder.discard());
+        }
+        channel.config().setAutoRead(queued.reserve(isAdmitted || isIdle));
+        queued.updateProtection(channel.isWritable(), !isIdle);
+    }
+
+    private void refuseAnonymous(int xid) {
+        RefusalLog.exceeded(ZooKeeperLimits.ANONYMOUS_REQUEST, credentials.address());
+        replies.reply(xid, shared.treeCache().zxid(), out -> Reason.NO_AUTH.unless(false));
     }
 
     /** Suspends request processing until the stage completes. */
@@ -227,19 +333,29 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void processNext() {
-        stats.recordOperation(queued.element().getInt(Integer.BYTES));
-        if (isWrite(queued.element())) {
+        ByteBuf in = queued.first();
+        boolean isLarge = in.readableBytes() > ZooKeeperLimits.ANONYMOUS_REQUEST.max();
+        int xid = in.readInt();
+        int code = in.readInt();
+        stats.recordOperation(code);
+        if (isLarge && !credentials.isUser()) {
+            queued.removeFirst();
+            refuseAnonymous(xid);
+            return;
+        }
+        if (OpCode.isWrite(code)) {
             writeBatch();
             return;
         }
-        ByteBuf in = dequeue();
-        int xid = in.readInt();
-        int code = in.readInt();
+        if (code != OpCode.SYNC) { // Its reply repeats the path, so it stays queued and charged until then.
+            queued.removeFirst();
+        }
         switch (code) {
             case OpCode.SYNC ->
-                await(
-                        shared.treeCache().sync(Caller.SERVER, Need.NOTHING),
-                        zxid -> replies.reply(xid, zxid, out -> Jute.writeString(out, Jute.readString(in))));
+                await(shared.treeCache().sync(Caller.SERVER, Need.NOTHING), zxid -> {
+                    queued.removeFirst();
+                    replies.reply(xid, zxid, out -> Jute.writeString(out, Jute.readString(in)));
+                });
             case OpCode.AUTH ->
                 await(
                         credentials.addAuth(
@@ -276,10 +392,22 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 .addAllIdentities(credentials.identities());
         int bytes = 0;
         for (ByteBuf frame : queued) {
-            if (bytes >= BATCH_BYTES || !isWrite(frame)) {
+            if (bytes >= BATCH_BYTES || batch.size() == BATCH_WRITES || !isWrite(frame)) {
                 break;
             }
-            WriteRequest write = WriteRequest.read(frame.duplicate(), session.id());
+            WriteRequest write;
+            try {
+                write = WriteRequest.read(frame.duplicate(), session.id());
+            } catch (LimitExceededException e) {
+                if (!batch.isEmpty()) {
+                    break;
+                }
+                queued.removeFirst();
+                replies.reply(frame.getInt(0), shared.treeCache().zxid(), out -> {
+                    throw e;
+                });
+                return;
+            }
             boolean isAllowed = credentials.canWrite(write.treeWrite());
             if (!batch.isEmpty() && (!isAllowed || (isFull && needsSpace(write) != needsSpace(batch.get(0))))) {
                 break;
@@ -290,18 +418,24 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
         long before = shared.treeCache().zxid();
         await(
-                shared.treeCache()
-                        .write(credentials, request)
+                TreeOps.writeIfAllowed(
+                                shared.replica(),
+                                shared.treeCache(),
+                                batch.size() > BURST_WRITES ? inBurstLane() : credentials,
+                                request)
                         .exceptionally(failure -> Collections.nCopies(
                                 batch.size(),
                                 TreeWriteResult.newBuilder()
                                         .setRevision(before)
-                                        .setError(ConnectionCredentials.toErrorReason(failure)
+                                        .setError(credentials
+                                                .toErrorReason(failure)
                                                 .code())
                                         .build())),
                 results -> {
-                    for (int i = 0; i < results.size(); i++) { // The rest go into the next command.
-                        dequeue();
+                    for (int i = 0;
+                            i < results.size() && !queued.isEmpty();
+                            i++) { // The rest go into the next command.
+                        queued.removeFirst();
                         WriteRequest write = batch.get(i);
                         TreeWriteResult result = results.get(i);
                         replies.reply(write.xid(), result.getRevision(), out -> write.writeReply(result, out));
@@ -309,21 +443,31 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 });
     }
 
+    /** A connection has one command in flight, so a lane of its own would never be throttled. Bursts share one. */
+    private Caller inBurstLane() {
+        return new ForwardingCaller(credentials) {
+            @Override
+            public FloodGate.Lane lane() {
+                return shared.burstLane();
+            }
+        };
+    }
+
     private static boolean needsSpace(WriteRequest write) {
         return TreeWrites.grow(List.of(write.treeWrite()));
     }
 
     private void fail(Throwable cause) {
+        Throwable unwrapped = Failures.unwrap(cause);
+        if (unwrapped instanceof LimitExceededException || unwrapped instanceof RefusedException) {
+            RefusalLog.log(unwrapped, credentials.address());
+        }
         LOG.debug("closing ZooKeeper client connection: client={}", credentials.address(), cause);
         close();
     }
 
     void close() {
         replies.close();
-    }
-
-    boolean canReadAllKeys() {
-        return credentials.canRead(KeyRange.all());
     }
 
     int outstanding() {

@@ -8,6 +8,7 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
+import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.transport.SocketServer;
 import io.fairlead.server.zookeeper.ZooKeeperRules;
 import java.util.List;
@@ -31,6 +32,11 @@ public final class ZooKeeperModule implements AdapterModule {
     @Override
     public List<Option> options() {
         return List.of(PORT, SERVICES_PATH);
+    }
+
+    @Override
+    public List<LimitGroup> limits() {
+        return List.of(ZooKeeperLimits.GROUP);
     }
 
     @Override

@@ -1,0 +1,39 @@
+package io.fairlead.server.adapter.zookeeper;
+
+import io.fairlead.server.limits.Limit;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the limit that a client has exceeded, because ZooKeeper's errors have no text. Each cause is logged at most once
+ * in ten seconds. <b>Threads:</b> any.
+ */
+final class RefusalLog {
+    private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_LINES_PER_PERIOD = 32;
+
+    private static final Set<String> LOGGED = new HashSet<>();
+    private static long periodStartNanos = System.nanoTime();
+
+    private RefusalLog() {}
+
+    /** Counts and logs a limit that has a fixed maximum. */
+    static void exceeded(Limit limit, String client) {
+        log(limit.tooLarge(limit.maxText()), client);
+    }
+
+    static synchronized void log(Throwable cause, String client) {
+        long now = System.nanoTime();
+        if (now - periodStartNanos > PERIOD_NANOS) {
+            periodStartNanos = now;
+            LOGGED.clear();
+        }
+        if (LOGGED.size() < MAX_LINES_PER_PERIOD && LOGGED.add(String.valueOf(cause.getMessage()))) {
+            LOG.warn("ZooKeeper request rejected: client={} cause={}", client, cause.getMessage());
+        }
+    }
+}
