@@ -63,7 +63,7 @@ public final class LimitTable implements KeyAccount {
         });
         defaultUsage.load(limit -> limit == DefaultLimit.CLUSTER
                 ? new Usage(countLeases.getAsLong(), 0)
-                : count(keys, limit.builtIn(), limit == DefaultLimit.STORED_LIMITS));
+                : count(keys, limit.builtIn(), true));
     }
 
     /** Adds what has changed to the batch that is about to be committed. */
@@ -195,14 +195,12 @@ public final class LimitTable implements KeyAccount {
         }
     }
 
-    private static Usage count(KeySpace keys, Limit limit, boolean includesLimits) {
+    /** The bytes of a default limit are counted even if they are not limited, because an override may limit them. */
+    private static Usage count(KeySpace keys, Limit limit, boolean isDefault) {
         long[] sums = new long[2];
-        // The bytes of a default limit are needed even if they are not limited now.
-        boolean withValues =
-                limit.isOf(Kind.BYTES) || DefaultLimit.covering(limit.range().from()) != null;
-        keys.scan(limit.range(), 0, withValues, version -> {
+        keys.scan(limit.range(), 0, isDefault || limit.isOf(Kind.BYTES), version -> {
             byte[] key = version.key();
-            if (includesLimits || !Limits.isLimit(key)) {
+            if (isDefault || !Limits.isLimit(key)) {
                 sums[0]++;
                 sums[1] += key.length + version.valueLength();
             }
