@@ -652,6 +652,12 @@ public final class Replica implements AutoCloseable {
         return indexes;
     }
 
+    /** {@return the maximum size of a write request} */
+    @Internal
+    public int maxRequestBytes() {
+        return maxRequestBytes;
+    }
+
     /** The counts of failed requests on this member. */
     public Refusals refusals() {
         return refusals;

@@ -2,6 +2,8 @@ package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.chaos.input.Decoder;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.service.configcenter.Author;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.DocumentId;
@@ -44,9 +46,14 @@ public final class SpringInput {
                             "",
                             new String(input, StandardCharsets.UTF_8),
                             null);
-                    List<PropertySource> sources = PropertySource.of(id, version, List.of("prod"));
-                    for (String format : List.of("json", "yml", "properties")) {
-                        var unused = ConfigFileRenderer.render(sources, format);
+                    MemoryBudget memory = MemoryBudget.forHeap();
+                    try (ExpansionMeter meter = new ExpansionMeter(memory)) {
+                        List<PropertySource> sources = PropertySource.of(id, version, List.of("prod"), meter);
+                        for (String format : List.of("json", "yml", "properties")) {
+                            var unused = ConfigFileRenderer.render(sources, format, memory);
+                        }
+                    } catch (LimitExceededException e) {
+                        throw new WebException(413, e.getMessage());
                     }
                     return null;
                 },

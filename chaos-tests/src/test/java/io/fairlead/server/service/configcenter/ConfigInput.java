@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.chaos.input.Decoder;
+import io.fairlead.server.limits.LimitExceededException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,11 @@ public final class ConfigInput {
                 "config: " + type.label(),
                 ConfigException.class,
                 input -> {
-                    var unused = DocumentDraft.ofFile(type, input, "");
+                    try {
+                        var unused = DocumentDraft.ofFile(type, input, "");
+                    } catch (LimitExceededException e) {
+                        throw ConfigException.invalid(e.getMessage());
+                    }
                     return null;
                 },
                 sample);

@@ -13,6 +13,7 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.members.PeerFanOut;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.observability.diagnostics.MemberStats;
@@ -27,7 +28,9 @@ import io.fairlead.server.service.registry.InstanceKey;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -42,11 +45,12 @@ import java.util.stream.Stream;
 public final class ClusterRoutes {
     private static final String ROOT = "/cluster/v1";
 
-    private static final int MAX_REVISIONS = 100;
+    private static final int MAX_REVISIONS = RestLimits.REVISIONS.maxInt();
     private static final Pattern REVISIONS = Pattern.compile("\\d{1,18}(,\\d{1,18})*");
 
     private final Replica replica;
     private final PeerFanOut fanOut;
+    private final Semaphore queries = new Semaphore(RestLimits.CLUSTER_QUERIES.maxInt());
 
     private ClusterRoutes(Replica replica, PeerFanOut fanOut) {
         this.replica = replica;
@@ -74,7 +78,17 @@ public final class ClusterRoutes {
     /** Checks the caller's permission, and then queries a peer endpoint on all members. */
     private CompletionStage<Map<Long, String>> queryAllMembers(WebRequest request, Need need, String uri) {
         return replica.read(request.caller(), need, Freshness.LOCAL, Length.SHORT, any -> uri)
-                .thenCompose(fanOut::query);
+                .thenCompose(this::query);
+    }
+
+    /** Each query holds the responses of all members. They are parsed off the network threads. */
+    private CompletionStage<Map<Long, String>> query(String uri) {
+        if (!queries.tryAcquire()) {
+            throw RestLimits.CLUSTER_QUERIES.busy(RestLimits.CLUSTER_QUERIES.maxText());
+        }
+        return CompletableFuture.completedFuture(uri)
+                .thenCompose(fanOut::query)
+                .whenCompleteAsync((responses, failure) -> queries.release(), WorkerPools.RENDER);
     }
 
     private static WebResponse jsonResponse(ObjectNode json) {
@@ -161,7 +175,8 @@ public final class ClusterRoutes {
 
     private static long[] revisions(String text) {
         String[] parts = text.split(",", MAX_REVISIONS + 1);
-        if (parts.length > MAX_REVISIONS || !REVISIONS.matcher(text).matches()) {
+        if (RestLimits.REVISIONS.isExceededBy(parts.length)
+                || !REVISIONS.matcher(text).matches()) {
             throw new WebException(
                     400, "revisions must be a comma-separated list of at most " + MAX_REVISIONS + " integers");
         }
@@ -187,7 +202,7 @@ public final class ClusterRoutes {
         String uri = PeerDiagnosticsEndpoints.READERS + "?namespace=" + encoded(document.namespace()) + "&group="
                 + encoded(document.group()) + "&document=" + encoded(document.name());
         return queryAllMembers(request, Need.reading(range), uri)
-                .thenCompose(readers -> fanOut.query(PeerDiagnosticsEndpoints.watchersUri(range))
+                .thenCompose(readers -> query(PeerDiagnosticsEndpoints.watchersUri(range))
                         .thenApply(watchers ->
                                 jsonResponse(mergeLists("readers", readers).setAll(mergeLists("watchers", watchers)))));
     }

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.rest;
 
 import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.EventSink;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
@@ -53,8 +54,11 @@ final class ConfigEventStream implements ConfigListener {
                 text.append("id: ").append(revision).append('\n');
             }
             text.append("data: ").append(ConfigJson.of(documents.get(i))).append("\n\n");
+            if (text.length() >= BodySource.CHUNK_BYTES || i == documents.size() - 1) {
+                sink.send(text.toString());
+                text.setLength(0);
+            }
         }
-        sink.send(text.toString());
     }
 
     @Override

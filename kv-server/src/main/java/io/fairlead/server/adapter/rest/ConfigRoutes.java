@@ -1,19 +1,20 @@
 package io.fairlead.server.adapter.rest;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.adapter.shared.ConfigRequest;
 import io.fairlead.server.api.http.HttpBody;
-import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigClient;
+import io.fairlead.server.service.configcenter.CostlyWork;
 import io.fairlead.server.service.configcenter.Document;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentScope;
@@ -33,6 +34,7 @@ public final class ConfigRoutes {
     private static final String GRAY = DOCUMENT + "/gray";
 
     private final ConfigCenter center;
+    private final MemoryBudget memory;
 
     /** Thousands of clients request the same content after a change, so it is encoded and compressed once. */
     private volatile @Nullable EncodedContent lastEncoded;
@@ -40,7 +42,8 @@ public final class ConfigRoutes {
     private record EncodedContent(DocumentVersion version, HttpBody content) {}
 
     /** Creates the routes for {@code center}. */
-    public ConfigRoutes(ConfigCenter center) {
+    public ConfigRoutes(ConfigCenter center, MemoryBudget memory) {
+        this.memory = memory;
         this.center = center;
     }
 
@@ -76,14 +79,14 @@ public final class ConfigRoutes {
 
     private CompletionStage<WebResponse> publish(ConfigRequest configRequest) {
         return configRequest
-                .draft()
+                .draft(center)
                 .thenCompose(draft -> center.publish(configRequest.edit(), draft)
                         .thenApply(changed -> changeResponse(changed, draft)));
     }
 
     private CompletionStage<WebResponse> releaseGray(ConfigRequest configRequest) {
         return configRequest
-                .draft()
+                .draft(center)
                 .thenCompose(draft -> center.releaseGray(configRequest.edit(), draft, configRequest.grayRule())
                         .thenApply(changed -> changeResponse(changed, draft)));
     }
@@ -122,14 +125,16 @@ public final class ConfigRoutes {
                         configRequest.documentId(),
                         now -> known.orElse(0)
                                 != (now.isPublished() ? now.forClient(client).number() : 0),
+                        client.heapBytes(),
                         configRequest.waitTimeout())
-                .thenApply(now -> {
+                .thenCompose(now -> {
                     if (configRequest.wantsJson()) {
-                        return jsonResponse(now);
+                        // The stage may complete on the watch thread.
+                        return CostlyWork.render(memory, now.heapBytes(), () -> jsonResponse(now));
                     }
                     DocumentVersion version = now.forClient(client);
                     center.versionTracker().recordRead(now.id(), client, version.number());
-                    return textResponse(version, known);
+                    return textResponse(version, known).toFuture();
                 });
     }
 
@@ -176,17 +181,20 @@ public final class ConfigRoutes {
 
     private CompletionStage<WebResponse> history(ConfigRequest configRequest) {
         return center.history(configRequest.request().caller(), configRequest.documentId())
-                .thenApply(versions -> {
+                .thenCompose(versions -> {
                     if (versions.isEmpty()) {
-                        return WebErrors.of(
+                        throw new WebException(
                                 404,
                                 "no history found for document "
                                         + configRequest.documentId().name());
                     }
-                    ObjectNode json = ConfigJson.of(configRequest.documentId());
-                    ArrayNode list = json.putArray("versions");
-                    versions.forEach(version -> list.add(ConfigJson.of(version)));
-                    return ConfigJson.response(json);
+                    return new JsonLists(ConfigJson.of(configRequest.documentId()))
+                            .add("versions", () -> versions, ConfigJson::of)
+                            .toResponse(
+                                    memory,
+                                    versions.stream()
+                                            .mapToLong(DocumentVersion::heapBytes)
+                                            .sum());
                 });
     }
 
@@ -200,22 +208,20 @@ public final class ConfigRoutes {
     }
 
     private CompletionStage<WebResponse> namespaces(ConfigRequest configRequest) {
-        return center.namespaces(configRequest.request().caller()).thenApply(names -> {
-            ObjectNode json = ConfigJson.object();
-            json.set("namespaces", ConfigJson.array(names));
-            return ConfigJson.response(json);
-        });
+        return center.namespaces(configRequest.request().caller())
+                .thenCompose(names -> new JsonLists(ConfigJson.object())
+                        .add("namespaces", () -> names, TextNode::valueOf)
+                        .toResponse(
+                                memory,
+                                names.stream()
+                                        .mapToLong(name -> 64 + 2L * name.length())
+                                        .sum()));
     }
 
     private CompletionStage<WebResponse> list(ConfigRequest configRequest) {
         long asOf = configRequest.request().query().number("revision", 0, 1, Long.MAX_VALUE);
-        return center.list(configRequest.request().caller(), configRequest.scope(), asOf)
-                .thenApply(found -> {
-                    ObjectNode json = ConfigJson.object().put("revision", found.revision());
-                    ArrayNode documents = json.putArray("documents");
-                    found.documents().forEach(document -> documents.add(ConfigJson.of(document)));
-                    return ConfigJson.response(json);
-                });
+        return new DocumentListSource(center.scan(configRequest.request().caller(), configRequest.scope(), asOf))
+                .toResponse();
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.fairlead.server.adapter.rest;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.EventSink;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebErrors;
@@ -10,19 +10,20 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistryEventStream;
+import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,16 @@ import org.jspecify.annotations.Nullable;
  * self-preservation ({@code /registry/v1/brake}).
  */
 final class EventRoutes {
-    private static final int MAX_EVENTS = 1_000;
+    private static final Comparator<InstanceKey> KEY_ORDER = Comparator.comparing(InstanceKey::group)
+            .thenComparing(InstanceKey::service)
+            .thenComparing(InstanceKey::id);
 
     private final Registry registry;
     private final PointInTimeParser pointInTime;
+    private final MemoryBudget memory;
 
-    EventRoutes(Registry registry, PointInTimeParser pointInTime) {
+    EventRoutes(Registry registry, PointInTimeParser pointInTime, MemoryBudget memory) {
+        this.memory = memory;
         this.registry = registry;
         this.pointInTime = pointInTime;
     }
@@ -109,15 +114,18 @@ final class EventRoutes {
     }
 
     private CompletionStage<WebResponse> list(WebRequest request, KeyRange range, long from, boolean isTruncated) {
-        int limit = (int) request.query().number("limit", 100, 1, MAX_EVENTS);
-        return registry.events(request.caller(), range, from, limit).thenApply(events -> {
+        int limit = (int) request.query().number("limit", 100, 1, RegistryLimits.HISTORY_EVENTS.max());
+        return registry.events(request.caller(), range, from, limit).thenCompose(events -> {
             ObjectNode response = RegistryJson.object();
             if (isTruncated) {
                 response.put("compactedRevision", from);
             }
-            ArrayNode list = response.putArray("events");
-            events.forEach(event -> list.add(RegistryJson.of(event)));
-            return RegistryJson.response(200, response);
+            long bytes = events.stream()
+                    .mapToLong(event -> event.instance().heapBytes())
+                    .sum();
+            return new JsonLists(response)
+                    .add("events", () -> events, RegistryJson::of)
+                    .toResponse(memory, bytes);
         });
     }
 
@@ -150,8 +158,11 @@ final class EventRoutes {
                 text.append("\ndata: ")
                         .append(RegistryJson.text(RegistryJson.of(event)))
                         .append("\n\n");
+                if (text.length() >= BodySource.CHUNK_BYTES || i + 1 == events.size()) {
+                    sink.send(text.toString());
+                    text.setLength(0);
+                }
             }
-            sink.send(text.toString());
         }
 
         @Override
@@ -166,47 +177,68 @@ final class EventRoutes {
     /** Returns the differences between two points in time. */
     private CompletionStage<WebResponse> diff(WebRequest request) {
         KeyRange range = rangeOf(request);
-        CompletionStage<RegistrySnapshot> before = pointInTime
-                .revision(request, "from")
-                .thenCompose(from -> registry.snapshotAt(request.caller(), range, from));
-        CompletionStage<RegistrySnapshot> after = request.query().find("to").isEmpty()
-                ? pointInTime.snapshot(request, range)
-                : pointInTime
-                        .revision(request, "to")
-                        .thenCompose(to -> registry.snapshotAt(request.caller(), range, to));
-        return before.thenCombine(after, (one, other) -> RegistryJson.response(200, difference(range, one, other)));
+        MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES);
+        boolean isToPresent = request.query().find("to").isEmpty();
+        CompletionStage<RegistrySnapshot> before =
+                pastSnapshot(request, range, "from").thenApply(loaded -> charged(loaded, account));
+        CompletionStage<RegistrySnapshot> after =
+                isToPresent ? pointInTime.snapshot(request, range) : pastSnapshot(request, range, "to");
+        if (!isToPresent || PointInTimeParser.isPast(request)) {
+            after = after.thenApply(loaded -> charged(loaded, account));
+        }
+        return before.thenCombine(
+                        after,
+                        (one, other) -> WorkerPools.costly(
+                                account.bytes(),
+                                () -> RegistryJson.response(
+                                        difference(range, one, other).render(memory))))
+                .thenCompose(response -> response)
+                .whenComplete((response, failure) -> account.close());
     }
 
-    private static ObjectNode difference(KeyRange range, RegistrySnapshot before, RegistrySnapshot after) {
-        Map<InstanceKey, @Nullable RegisteredInstance> removed = instances(range, before);
-        ObjectNode response = RegistryJson.object();
-        ArrayNode added = response.putArray("registered");
-        ArrayNode changed = response.putArray("changed");
-        ArrayNode left = response.putArray("left");
-        instances(range, after).forEach((key, now) -> {
-            RegisteredInstance then = removed.remove(key);
-            if (then == null && now != null) {
-                added.add(RegistryJson.of(now));
-            } else if (then != null && now != null && then.revision() != now.revision()) {
-                ObjectNode both = changed.addObject();
-                both.set("before", RegistryJson.of(then));
-                both.set("after", RegistryJson.of(now));
-            }
-        });
-        removed.values().forEach(one -> {
-            if (one != null) {
-                left.add(RegistryJson.of(one));
-            }
-        });
-        return response;
+    private CompletionStage<RegistrySnapshot> pastSnapshot(WebRequest request, KeyRange range, String parameter) {
+        return pointInTime
+                .revision(request, parameter)
+                .thenCompose(revision -> registry.snapshotAt(request.caller(), range, revision));
     }
 
-    private static Map<InstanceKey, @Nullable RegisteredInstance> instances(KeyRange range, RegistrySnapshot snapshot) {
-        Map<InstanceKey, @Nullable RegisteredInstance> instances =
-                new TreeMap<>(Comparator.comparing(InstanceKey::toString));
-        snapshot.instances()
+    private static RegistrySnapshot charged(RegistrySnapshot snapshot, MemoryBudget.Account account) {
+        account.reserve(RegistryJson.heapBytes(snapshot));
+        return snapshot;
+    }
+
+    private static JsonLists difference(KeyRange range, RegistrySnapshot before, RegistrySnapshot after) {
+        List<RegisteredInstance> written = differing(range, after, before);
+        return new JsonLists(RegistryJson.object())
+                .add("registered", () -> written, now -> counterpart(now, before) == null ? RegistryJson.of(now) : null)
+                .add("changed", () -> written, now -> {
+                    RegisteredInstance then = counterpart(now, before);
+                    return then == null
+                            ? null
+                            : RegistryJson.object()
+                                    .<ObjectNode>set("before", RegistryJson.of(then))
+                                    .set("after", RegistryJson.of(now));
+                })
+                .add(
+                        "left",
+                        () -> differing(range, before, after),
+                        then -> counterpart(then, after) == null ? RegistryJson.of(then) : null);
+    }
+
+    /** The instances in a range that {@code other} lacks or has in another state, ordered by key. */
+    private static List<RegisteredInstance> differing(
+            KeyRange range, RegistrySnapshot snapshot, RegistrySnapshot other) {
+        return snapshot.instances()
                 .filter(one -> range.contains(one.instance().key().storeKeyBytes()))
-                .forEach(one -> instances.put(one.instance().key(), one));
-        return instances;
+                .filter(one -> {
+                    RegisteredInstance same = counterpart(one, other);
+                    return same == null || same.revision() != one.revision();
+                })
+                .sorted(Comparator.comparing(one -> one.instance().key(), KEY_ORDER))
+                .toList();
+    }
+
+    private static @Nullable RegisteredInstance counterpart(RegisteredInstance instance, RegistrySnapshot snapshot) {
+        return snapshot.find(instance.instance().key());
     }
 }

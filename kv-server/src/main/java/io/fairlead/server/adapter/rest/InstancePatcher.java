@@ -27,7 +27,7 @@ final class InstancePatcher {
         if (patch.has("weight")) {
             JsonNode weight = patch.get("weight");
             if (!weight.isNumber() && !weight.isNull()) {
-                throw new IllegalArgumentException("weight must be a number, not " + weight);
+                throw new IllegalArgumentException("weight must be a number, not " + RegistryJson.excerpt(weight));
             }
             overrides = overrides.withWeight(weight.isNull() ? null : weight.asDouble());
         }
@@ -46,14 +46,15 @@ final class InstancePatcher {
             return overrides.withMetadata(Map.of()).mergeMetadata(Map.of(), reported);
         }
         if (!patch.isObject()) {
-            throw new IllegalArgumentException("metadata must be an object, not " + patch);
+            throw new IllegalArgumentException("metadata must be an object, not " + RegistryJson.excerpt(patch));
         }
         Map<String, String> metadata = new TreeMap<>(overrides.metadata());
         Set<String> hidden = new TreeSet<>(overrides.removedMetadata());
         patch.properties().forEach(entry -> {
             JsonNode value = entry.getValue();
             if (!value.isValueNode()) {
-                throw new IllegalArgumentException("'metadata." + entry.getKey() + "' must be a string");
+                throw new IllegalArgumentException(
+                        "'metadata." + RegistryJson.excerpt(entry.getKey()) + "' must be a string");
             }
             if (value.isNull()) {
                 metadata.remove(entry.getKey());

@@ -8,12 +8,13 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Parses the point in time at which a request reads the registry: now, or as given by the query parameter
@@ -39,6 +40,12 @@ final class PointInTimeParser {
                         request.query().isEnabled("consistent") ? Freshness.LINEARIZABLE : Freshness.LOCAL);
     }
 
+    /** Whether {@link #snapshot} loads a snapshot for this request alone. */
+    static boolean isPast(WebRequest request) {
+        return Stream.of("revision", "at", "ago")
+                .anyMatch(name -> request.query().find(name).isPresent());
+    }
+
     /** The revision that one of three parameters specifies; empty if none is present. */
     private Optional<CompletionStage<Long>> revision(WebRequest request, String number, String time, String ago) {
         if (request.query().find(number).isPresent()) {
@@ -47,8 +54,8 @@ final class PointInTimeParser {
         return request.query()
                 .find(time)
                 .map(PointInTimeParser::parseTime)
-                .or(() -> request.query().find(ago).map(text -> Instant.now().minus(parseDuration(text))))
-                .map(instant -> registry.revisionAt(request.caller(), instant.toEpochMilli()));
+                .or(() -> request.query().find(ago).map(PointInTimeParser::parseAgo))
+                .map(millis -> registry.revisionAt(request.caller(), millis));
     }
 
     /** Resolves a parameter that is a revision, a timestamp or a duration before now. */
@@ -62,21 +69,25 @@ final class PointInTimeParser {
         if (isRevision(text)) {
             return CompletableFuture.completedFuture(request.query().number(parameter, 0, 1, Long.MAX_VALUE));
         }
-        Instant instant = text.contains("-") ? parseTime(text) : Instant.now().minus(parseDuration(text));
-        return registry.revisionAt(request.caller(), instant.toEpochMilli());
+        long millis = text.contains("-") ? parseTime(text) : parseAgo(text);
+        return registry.revisionAt(request.caller(), millis);
     }
 
     static boolean isRevision(String pointInTime) {
         return pointInTime.chars().allMatch(Character::isDigit);
     }
 
-    private static Instant parseTime(String text) {
+    private static long parseTime(String text) {
         try {
             // A plus in a query is read as a blank.
-            return OffsetDateTime.parse(text.replace(' ', '+')).toInstant();
-        } catch (DateTimeParseException e) {
+            return OffsetDateTime.parse(text.replace(' ', '+')).toInstant().toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException e) {
             throw new WebException(400, "invalid timestamp '" + text + "': use the format 2026-01-31T10:32:00Z");
         }
+    }
+
+    private static long parseAgo(String text) {
+        return System.currentTimeMillis() - TimeUnit.MILLISECONDS.convert(parseDuration(text));
     }
 
     private static Duration parseDuration(String text) {

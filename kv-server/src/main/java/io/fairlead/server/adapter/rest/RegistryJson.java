@@ -8,16 +8,20 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
+import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
 /** Converts registry data to JSON responses, and parses request bodies. */
 final class RegistryJson {
+    private static final int MAX_EXCERPT_LENGTH = 200;
+
     private RegistryJson() {}
 
     static ObjectNode object() {
@@ -30,6 +34,16 @@ final class RegistryJson {
 
     static WebResponse response(int status, JsonNode json) {
         return WebResponse.of(status, WebResponse.JSON, HttpBody.of(text(json) + "\n"));
+    }
+
+    static WebResponse response(HttpBody json) {
+        return WebResponse.of(200, WebResponse.JSON, json);
+    }
+
+    /** Shortens a piece of a request body for an error message. */
+    static String excerpt(Object input) {
+        String text = input.toString();
+        return text.length() <= MAX_EXCERPT_LENGTH ? text : text.substring(0, MAX_EXCERPT_LENGTH) + "...";
     }
 
     static String text(JsonNode json) {
@@ -61,11 +75,17 @@ final class RegistryJson {
         return json;
     }
 
+    /** Estimates the heap of a snapshot that was loaded for one request. */
+    static long heapBytes(RegistrySnapshot snapshot) {
+        return snapshot.instances().mapToLong(RegisteredInstance::heapBytes).sum();
+    }
+
     /** Rejects a field that is not in {@code known}, since it is probably misspelled. */
     static void rejectUnknownFields(ObjectNode json, List<String> known) {
         json.fieldNames().forEachRemaining(name -> {
             if (!known.contains(name)) {
-                throw new WebException(400, "unknown field '" + name + "': must be one of " + String.join(", ", known));
+                throw new WebException(
+                        400, "unknown field '" + excerpt(name) + "': must be one of " + String.join(", ", known));
             }
         });
     }
@@ -76,7 +96,7 @@ final class RegistryJson {
             return object();
         }
         try {
-            JsonNode json = Json.MAPPER.readTree(body.plain());
+            JsonNode json = RequestJson.parse(body.plain());
             if (json instanceof ObjectNode object) {
                 return object;
             }

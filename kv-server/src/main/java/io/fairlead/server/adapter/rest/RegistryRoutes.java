@@ -1,13 +1,14 @@
 package io.fairlead.server.adapter.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -15,10 +16,12 @@ import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.LoadBalancingPolicy;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,17 +72,22 @@ public final class RegistryRoutes {
 
     private final Registry registry;
     private final PointInTimeParser pointInTime;
-    private final ResponseCache responseCache = new ResponseCache();
+    private final MemoryBudget memory;
+    private final ResponseCache responseCache;
+    private final RequestBodies bodies;
 
     /** Routes to {@code registry}. */
-    public RegistryRoutes(Registry registry) {
+    public RegistryRoutes(Registry registry, Replica replica) {
+        this.memory = replica.memory();
+        this.responseCache = new ResponseCache(memory);
+        this.bodies = new RequestBodies(replica);
         this.registry = registry;
         this.pointInTime = new PointInTimeParser(registry);
     }
 
     /** Adds the routes. */
     public void addTo(WebRoutes routes) {
-        new EventRoutes(registry, pointInTime).addTo(routes);
+        new EventRoutes(registry, pointInTime, memory).addTo(routes);
         routes.add("GET", SERVICES, this::list)
                 .add("GET", SERVICE, this::service)
                 .add("GET", SERVICE + "/resolve", this::resolve)
@@ -140,31 +148,45 @@ public final class RegistryRoutes {
         String search = request.query().find("q").orElse("").toLowerCase(Locale.ROOT);
         return pointInTime
                 .snapshot(request, InstanceKey.ofNamespace(namespace))
-                .thenCompose(snapshot -> responseCache.get(
+                .thenCompose(snapshot -> respond(
+                        request,
                         snapshot,
                         List.of(namespace, search),
                         snapshot.size(),
-                        () -> list(snapshot, namespace, search)));
+                        new JsonLists(head(snapshot))
+                                .add(
+                                        "services",
+                                        snapshot::services,
+                                        service -> service.key().namespace().equals(namespace)
+                                                        && service.key()
+                                                                .service()
+                                                                .contains(search)
+                                                ? summary(service)
+                                                : null)));
     }
 
-    private static WebResponse list(RegistrySnapshot snapshot, String namespace, String search) {
-        ObjectNode response = RegistryJson.object().put("revision", snapshot.revision());
-        ArrayNode services = response.putArray("services");
-        for (Service service : snapshot.services()) {
-            if (service.key().namespace().equals(namespace)
-                    && service.key().service().contains(search)) {
-                services.addObject()
-                        .put("service", service.name())
-                        .put("group", service.key().group())
-                        .put("instances", service.instances().size())
-                        .put(
-                                "available",
-                                service.instances().stream()
-                                        .filter(one -> one.instance().isAvailable())
-                                        .count());
-            }
-        }
-        return RegistryJson.response(200, response);
+    private static ObjectNode head(RegistrySnapshot snapshot) {
+        return RegistryJson.object().put("revision", snapshot.revision());
+    }
+
+    private static ObjectNode summary(Service service) {
+        return RegistryJson.object()
+                .put("service", service.name())
+                .put("group", service.key().group())
+                .put("instances", service.instances().size())
+                .put(
+                        "available",
+                        service.instances().stream()
+                                .filter(one -> one.instance().isAvailable())
+                                .count());
+    }
+
+    /** A past snapshot serves one request, so it is neither cached nor kept for a slow client. */
+    private CompletionStage<WebResponse> respond(
+            WebRequest request, RegistrySnapshot snapshot, List<Object> cacheKey, int entries, JsonLists json) {
+        return PointInTimeParser.isPast(request)
+                ? json.toResponse(memory, RegistryJson.heapBytes(snapshot))
+                : responseCache.get(snapshot, cacheKey, entries, json);
     }
 
     private CompletionStage<WebResponse> service(WebRequest request) {
@@ -174,26 +196,16 @@ public final class RegistryRoutes {
         return pointInTime
                 .snapshot(request, InstanceKey.ofService(key.namespace(), key.group(), key.service()))
                 .thenCompose(snapshot -> {
-                    Service service = snapshot.find(key);
-                    return responseCache.get(
-                            snapshot,
-                            List.of(key, name, onlyAvailable),
-                            service == null ? 0 : service.instances().size(),
-                            () -> service(snapshot, key, name, onlyAvailable));
+                    Collection<RegisteredInstance> instances = snapshot.instances(key);
+                    JsonLists json = new JsonLists(head(snapshot).put("service", name))
+                            .add(
+                                    "instances",
+                                    () -> instances,
+                                    one -> !onlyAvailable || one.instance().isAvailable()
+                                            ? RegistryJson.of(one)
+                                            : null);
+                    return respond(request, snapshot, List.of(key, name, onlyAvailable), instances.size(), json);
                 });
-    }
-
-    private static WebResponse service(RegistrySnapshot snapshot, ServiceKey key, String name, boolean onlyAvailable) {
-        ObjectNode response =
-                RegistryJson.object().put("revision", snapshot.revision()).put("service", name);
-        ArrayNode instances = response.putArray("instances");
-        Service service = snapshot.find(key);
-        if (service != null) {
-            service.instances().stream()
-                    .filter(one -> !onlyAvailable || one.instance().isAvailable())
-                    .forEach(one -> instances.add(RegistryJson.of(one)));
-        }
-        return RegistryJson.response(200, response);
     }
 
     private CompletionStage<WebResponse> resolve(WebRequest request) {
@@ -202,7 +214,7 @@ public final class RegistryRoutes {
                 () -> LoadBalancingPolicy.of(request.query().find("policy").orElse("weighted-round-robin")));
         String zone = request.query().find("zone").orElse("");
         String source = request.query().find("source").orElse(request.caller().address());
-        int count = (int) request.query().number("count", 1, 1, 1000);
+        int count = (int) request.query().number("count", 1, 1, RegistryLimits.RESOLVED_INSTANCES.max());
         return read(request, InstanceKey.ofService(key.namespace(), key.group(), key.service()), snapshot -> {
             Service service = snapshot.find(key);
             if (service == null) {
@@ -215,10 +227,9 @@ public final class RegistryRoutes {
                         "none of the " + service.instances().size() + " instances of '" + key.service()
                                 + "' is available");
             }
-            ObjectNode response = RegistryJson.object().put("revision", snapshot.revision());
-            ArrayNode instances = response.putArray("instances");
-            chosen.forEach(one -> instances.add(RegistryJson.of(one)));
-            return RegistryJson.response(200, response);
+            return new JsonLists(head(snapshot))
+                    .add("instances", () -> chosen, RegistryJson::of)
+                    .toResponse();
         });
     }
 
@@ -236,7 +247,10 @@ public final class RegistryRoutes {
 
     private CompletionStage<WebResponse> register(WebRequest request) {
         InstanceKey key = keyOf(request);
-        ObjectNode json = RegistryJson.read(request.body());
+        return bodies.parseFor(key, request, json -> register(request, key, json));
+    }
+
+    private CompletionStage<WebResponse> register(WebRequest request, InstanceKey key, ObjectNode json) {
         RegistryJson.rejectUnknownFields(json, FIELDS);
         json.remove(InstanceJson.OVERRIDE_FIELDS); // A client may send back what it has read.
         json.put("namespace", key.namespace())
@@ -254,9 +268,13 @@ public final class RegistryRoutes {
 
     private CompletionStage<WebResponse> renew(WebRequest request) {
         InstanceKey key = keyOf(request);
-        JsonNode connections = RegistryJson.read(request.body()).path("connections");
+        return bodies.parseFor(key, request, json -> renew(request, key, json.path("connections")));
+    }
+
+    private CompletionStage<WebResponse> renew(WebRequest request, InstanceKey key, JsonNode connections) {
         if (!connections.isMissingNode() && !(connections.canConvertToExactIntegral() && connections.asLong() >= 0)) {
-            throw new WebException(400, "connections must be a non-negative integer, not " + connections);
+            throw new WebException(
+                    400, "connections must be a non-negative integer, not " + RegistryJson.excerpt(connections));
         }
         return registry.renew(request.caller(), key).thenCompose(isKnown -> {
             if (!isKnown) {
@@ -270,10 +288,18 @@ public final class RegistryRoutes {
     }
 
     private CompletionStage<WebResponse> overrideStatus(WebRequest request) {
-        String value = request.query()
+        return request.query()
                 .find("value")
-                .orElseGet(
-                        () -> RegistryJson.read(request.body()).path("status").asText());
+                .map(value -> overrideStatus(request, value))
+                .orElseGet(() -> bodies.parseFor(
+                        keyOf(request),
+                        request,
+                        json -> overrideStatus(
+                                request,
+                                RegistryJson.excerpt(json.path("status").asText()))));
+    }
+
+    private CompletionStage<WebResponse> overrideStatus(WebRequest request, String value) {
         InstanceStatus status = validated(() -> InstanceStatus.of(value));
         return change(
                 request,
@@ -296,9 +322,10 @@ public final class RegistryRoutes {
     }
 
     private CompletionStage<WebResponse> patch(WebRequest request) {
-        ObjectNode patch = RegistryJson.read(request.body());
-        RegistryJson.rejectUnknownFields(patch, InstancePatcher.FIELDS);
-        return change(request, "changed", old -> validated(() -> InstancePatcher.apply(old, patch)));
+        return bodies.parseFor(keyOf(request), request, patch -> {
+            RegistryJson.rejectUnknownFields(patch, InstancePatcher.FIELDS);
+            return change(request, "changed", old -> validated(() -> InstancePatcher.apply(old, patch)));
+        });
     }
 
     private CompletionStage<WebResponse> change(WebRequest request, String reason, UnaryOperator<Instance> change) {

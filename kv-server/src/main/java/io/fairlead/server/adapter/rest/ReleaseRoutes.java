@@ -1,7 +1,6 @@
 package io.fairlead.server.adapter.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.api.http.WebErrors;
@@ -11,13 +10,18 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
+import io.fairlead.server.service.configcenter.CostlyWork;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.EditRequest;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.release.Release;
 import io.fairlead.server.service.release.ReleaseService;
 import java.util.ArrayList;
@@ -28,41 +32,49 @@ import java.util.concurrent.CompletionStage;
 
 /** The route that changes instances and configuration atomically: {@code /registry/v1/releases}. */
 public final class ReleaseRoutes {
-    private static final int MAX_CHANGES = 1_000;
     private static final List<String> FIELDS =
             List.of("namespace", "group", "service", "id", "status", "weight", "zone", "metadata");
 
     private final ReleaseService releases;
+    private final ConfigCenter center;
+    private final RequestBodies bodies;
 
     /** Routes to {@code releases}. */
-    public ReleaseRoutes(ReleaseService releases) {
+    public ReleaseRoutes(ReleaseService releases, ConfigCenter center, Replica replica) {
+        this.center = center;
+        this.bodies = new RequestBodies(replica);
         this.releases = releases;
     }
 
     /** Adds the route. */
     public void addTo(WebRoutes routes) {
-        routes.add("POST", RegistryRoutes.ROOT + "/releases", ConfigErrors.withErrorMapping(this::release));
+        routes.add(
+                "POST",
+                RegistryRoutes.ROOT + "/releases",
+                ConfigErrors.withErrorMapping(request -> bodies.parse(request, body -> release(request, body))));
     }
 
-    private CompletionStage<WebResponse> release(WebRequest request) {
-        ObjectNode body = RegistryJson.read(request.body());
+    private CompletionStage<WebResponse> release(WebRequest request, ObjectNode body) {
         String reason = body.path("why").asText("released");
-        List<Release.InstanceUpdate> instances = new ArrayList<>();
-        for (JsonNode one : objectList(body, "instances")) {
-            instances.add(parseInstanceUpdate((ObjectNode) one));
-        }
-        List<Release.DocumentUpdate> documents = new ArrayList<>();
-        for (JsonNode one : objectList(body, "documents")) {
-            documents.add(parseDocumentUpdate(request.caller(), reason, (ObjectNode) one));
-        }
-        if (instances.size() + documents.size() > MAX_CHANGES) {
-            throw new WebException(
-                    413, "release too large: the limit is " + MAX_CHANGES + " instances and documents in total");
-        }
-        if (instances.isEmpty() && documents.isEmpty()) {
+        ConfigLimits.COMMENT.check(reason.length());
+        List<ObjectNode> documents = objectList(body, "documents");
+        List<ObjectNode> instanceNodes = objectList(body, "instances");
+        ConfigLimits.RELEASE_CHANGES.check((long) instanceNodes.size() + documents.size());
+        if (instanceNodes.isEmpty() && documents.isEmpty()) {
             throw new WebException(400, "the release is empty: add 'instances', 'documents' or both");
         }
-        return releases.apply(request.caller(), new Release(reason, instances, documents))
+        List<Release.InstanceUpdate> instances =
+                instanceNodes.stream().map(ReleaseRoutes::parseInstanceUpdate).toList();
+        Caller caller = request.caller();
+        return center.authorizeEdits(
+                        caller,
+                        documents.stream().map(ReleaseRoutes::documentId).toList())
+                .thenCompose(allowed -> CostlyWork.run(
+                        request.body().plain().length,
+                        () -> documents.stream()
+                                .map(one -> parseDocumentUpdate(caller, reason, one))
+                                .toList()))
+                .thenCompose(updates -> releases.apply(caller, new Release(reason, instances, updates)))
                 .handle((result, failure) -> {
                     if (failure == null) {
                         return toResponse(result);
@@ -75,34 +87,36 @@ public final class ReleaseRoutes {
     }
 
     private static WebResponse toResponse(ReleaseService.Result result) {
-        ObjectNode response = RegistryJson.object().put("revision", result.revision());
-        ArrayNode instances = response.putArray("instances");
-        result.instances().forEach(one -> instances.add(RegistryJson.of(one)));
-        ArrayNode documents = response.putArray("documents");
-        result.documents()
-                .forEach(one -> documents
-                        .addObject()
+        List<RegisteredInstance> instances = result.instances();
+        // Converted at once, so that a slow client does not keep the content.
+        List<JsonNode> documents = result.documents().stream()
+                .<JsonNode>map(one -> RegistryJson.object()
                         .put("namespace", one.id().namespace())
                         .put("group", one.id().group())
                         .put("name", one.id().name())
-                        .put("version", one.version().number()));
-        return RegistryJson.response(200, response);
+                        .put("version", one.version().number()))
+                .toList();
+        return new JsonLists(RegistryJson.object().put("revision", result.revision()))
+                .add("instances", () -> instances, RegistryJson::of)
+                .add("documents", () -> documents, json -> json)
+                .toResponse();
     }
 
-    private static JsonNode objectList(ObjectNode body, String name) {
-        JsonNode list = body.path(name);
-        for (JsonNode one : list) {
-            if (!one.isObject()) {
+    private static List<ObjectNode> objectList(ObjectNode body, String name) {
+        List<ObjectNode> objects = new ArrayList<>();
+        for (JsonNode one : body.path(name)) {
+            if (!(one instanceof ObjectNode object)) {
                 throw new WebException(400, "'" + name + "' must be an array of objects");
             }
+            objects.add(object);
         }
-        return list;
+        return objects;
     }
 
     private static String text(ObjectNode one, String name, String defaultValue) {
         JsonNode text = one.path(name);
         if (text.isMissingNode() && defaultValue.isEmpty()) {
-            throw new WebException(400, "'" + name + "' is missing in " + one);
+            throw new WebException(400, "'" + name + "' is missing in " + RegistryJson.excerpt(one));
         }
         return text.asText(defaultValue);
     }
@@ -117,8 +131,9 @@ public final class ReleaseRoutes {
                     text(one, "service", ""),
                     text(one, "id", ""));
             JsonNode status = one.path("status");
-            InstanceStatus override =
-                    status.isMissingNode() || status.isNull() ? null : InstanceStatus.of(status.asText());
+            InstanceStatus override = status.isMissingNode() || status.isNull()
+                    ? null
+                    : InstanceStatus.of(RegistryJson.excerpt(status.asText()));
             return new Release.InstanceUpdate(key, old -> {
                 Instance patched = RegistryRoutes.validated(() -> InstancePatcher.apply(old, one));
                 return status.isMissingNode()
@@ -128,17 +143,23 @@ public final class ReleaseRoutes {
         });
     }
 
-    private static Release.DocumentUpdate parseDocumentUpdate(Caller caller, String reason, ObjectNode one) {
-        DocumentId id = new DocumentId(
+    private static DocumentId documentId(ObjectNode one) {
+        return new DocumentId(
                 text(one, "namespace", DocumentId.DEFAULT_NAMESPACE),
                 text(one, "group", DocumentId.DEFAULT_GROUP),
                 text(one, "name", ""));
+    }
+
+    private Release.DocumentUpdate parseDocumentUpdate(Caller caller, String reason, ObjectNode one) {
+        DocumentId id = documentId(one);
+        String content = text(one, "content", "");
+        center.checkLength(content.length());
         ContentType type = one.has("type")
                 ? ContentType.fromName(one.get("type").asText())
                 : ContentType.fromDocumentName(id.name());
         OptionalLong expectedVersion =
                 one.has("known") ? OptionalLong.of(one.get("known").asLong()) : OptionalLong.empty();
         return new Release.DocumentUpdate(
-                new EditRequest(caller, id, reason, expectedVersion), DocumentDraft.of(type, text(one, "content", "")));
+                new EditRequest(caller, id, reason, expectedVersion), DocumentDraft.of(type, content));
     }
 }

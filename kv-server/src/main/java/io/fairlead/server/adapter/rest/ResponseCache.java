@@ -1,31 +1,38 @@
 package io.fairlead.server.adapter.rest;
 
+import io.fairlead.server.adapter.shared.SharedBodies;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.registry.RegistrySnapshot;
-import java.util.HashMap;
+import java.lang.ref.WeakReference;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Caches large responses until the registry snapshot changes. Each is rendered and compressed once, off the event
- * loops.
+ * loops. One that does not fit into memory is streamed to each client.
  *
  * <p><b>Threads:</b> any.
  */
 final class ResponseCache {
-    /** A response with at most this many entries is as fast to render as to look up. */
+    /** A response with at most this many entries is usually as fast to render as to look up. */
     private static final int MAX_UNCACHED_ENTRIES = 50;
 
-    private static final int MAX_BYTES = 16 << 20;
+    private final MemoryBudget memory;
+    private final SharedBodies bodies;
+    private WeakReference<@Nullable RegistrySnapshot> cachedSnapshot = new WeakReference<>(null);
+    private long generation;
 
-    private @Nullable RegistrySnapshot cachedSnapshot;
-    private Map<List<Object>, CompletableFuture<WebResponse>> responses = new HashMap<>();
-    private int bytes;
+    ResponseCache(MemoryBudget memory) {
+        this.memory = memory;
+        this.bodies = new SharedBodies(memory);
+    }
 
     /**
      * Returns the cached response, or renders it.
@@ -33,31 +40,38 @@ final class ResponseCache {
      * @param cacheKey everything other than the snapshot that the response depends on
      * @param entries an upper bound on the number of entries in the response
      */
-    CompletionStage<WebResponse> get(
-            RegistrySnapshot snapshot, List<Object> cacheKey, int entries, Supplier<WebResponse> renderer) {
-        return entries <= MAX_UNCACHED_ENTRIES ? renderer.get().toFuture() : getCached(snapshot, cacheKey, renderer);
+    CompletionStage<WebResponse> get(RegistrySnapshot snapshot, List<Object> cacheKey, int entries, JsonLists json) {
+        Optional<HttpBody> small = entries <= MAX_UNCACHED_ENTRIES ? json.renderIfSmall() : Optional.empty();
+        if (small.isPresent()) {
+            return RegistryJson.response(small.get()).toFuture();
+        }
+        return bodies.get(
+                        List.of(generationOf(snapshot), cacheKey),
+                        2L * cacheKey.toString().length(),
+                        () -> CompletableFuture.supplyAsync(() -> render(json), WorkerPools.RENDER))
+                .thenApply(body -> RegistryJson.response(body.plain().length == 0 ? json.streamed() : body));
     }
 
-    private synchronized CompletionStage<WebResponse> getCached(
-            RegistrySnapshot snapshot, List<Object> cacheKey, Supplier<WebResponse> renderer) {
-        if (snapshot != cachedSnapshot || bytes > MAX_BYTES) {
-            cachedSnapshot = snapshot;
-            responses = new HashMap<>();
-            bytes = 0;
+    /** A number that stands for the snapshot in keys, which must not keep it in memory. */
+    private synchronized long generationOf(RegistrySnapshot snapshot) {
+        if (snapshot != cachedSnapshot.get()) {
+            cachedSnapshot = new WeakReference<>(snapshot);
+            generation++;
+            bodies.clear();
         }
-        return responses.computeIfAbsent(
-                cacheKey, any -> CompletableFuture.supplyAsync(() -> render(snapshot, renderer)));
+        return generation;
     }
 
-    private WebResponse render(RegistrySnapshot snapshot, Supplier<WebResponse> renderer) {
-        WebResponse response = renderer.get();
-        HttpBody content = response.content();
-        if (content.isWorthCompressing()) {
-            content.compressed();
+    /** Returns an empty body if the response has to be streamed. */
+    private HttpBody render(JsonLists json) {
+        try {
+            HttpBody body = json.render(memory);
+            if (body.isWorthCompressing()) {
+                body.compressed();
+            }
+            return body;
+        } catch (LimitExceededException e) {
+            return HttpBody.NONE;
         }
-        synchronized (this) {
-            bytes += snapshot == cachedSnapshot ? content.plain().length : 0;
-        }
-        return response;
     }
 }

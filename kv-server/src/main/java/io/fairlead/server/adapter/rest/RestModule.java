@@ -3,16 +3,26 @@ package io.fairlead.server.adapter.rest;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.service.release.ReleaseService;
+import java.util.List;
 
 /** The native HTTP API: registry, configuration, releases, cluster status, and its OpenAPI description. */
 public final class RestModule implements AdapterModule {
     @Override
+    public List<LimitGroup> limits() {
+        return List.of(RestLimits.GROUP);
+    }
+
+    @Override
     public void start(AdapterContext context) {
         WebRoutes routes = context.routes();
-        new RegistryRoutes(context.registry()).addTo(routes);
-        new ConfigRoutes(context.configCenter()).addTo(routes);
-        new ReleaseRoutes(new ReleaseService(context.replica(), context.registry(), context.configCenter()))
+        new RegistryRoutes(context.registry(), context.replica()).addTo(routes);
+        new ConfigRoutes(context.configCenter(), context.replica().memory()).addTo(routes);
+        new ReleaseRoutes(
+                        new ReleaseService(context.replica(), context.registry(), context.configCenter()),
+                        context.configCenter(),
+                        context.replica())
                 .addTo(routes);
         ClusterRoutes.add(
                 routes,

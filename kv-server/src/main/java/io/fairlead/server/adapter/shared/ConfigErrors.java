@@ -6,6 +6,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.configcenter.ConfigLimits;
 import java.util.concurrent.CompletableFuture;
 
 /** Maps config center failures to HTTP error responses. */
@@ -25,6 +26,7 @@ public final class ConfigErrors {
             return WebErrors.of(status(known), String.valueOf(known.getMessage()));
         }
         if (cause instanceof ReplicaException known && known.reason() == ReplicaException.Reason.TOO_LARGE) {
+            ConfigLimits.DOCUMENT.count();
             // The content is stored twice, so a body below the limit can still be too large.
             return WebErrors.of(
                     413, "document too large (it is stored twice, once for its history): " + known.getMessage());

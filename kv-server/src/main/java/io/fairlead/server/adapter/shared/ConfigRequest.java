@@ -3,7 +3,9 @@ package io.fairlead.server.adapter.shared;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Durations;
+import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigClient;
+import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
@@ -11,12 +13,11 @@ import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.EditRequest;
 import io.fairlead.server.service.configcenter.GrayRule;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * @param request the HTTP request
  */
 public record ConfigRequest(WebRequest request) {
-    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(ConfigLimits.WAIT.max());
     private static final Pattern ETAG = Pattern.compile("(?:W/)?\"(\\d{1,18})\"");
     private static final Pattern CHARSET = Pattern.compile("(?i)charset\\s*=\\s*\"?([^\\s;\"]+)");
 
@@ -77,14 +78,13 @@ public record ConfigRequest(WebRequest request) {
     }
 
     /** Decodes and validates the body asynchronously, because a large one would block the event loop. */
-    public CompletionStage<DocumentDraft> draft() {
+    public CompletionStage<DocumentDraft> draft(ConfigCenter center) {
         ContentType type = query("type")
                 .map(ContentType::fromName)
                 .orElseGet(() -> ContentType.fromDocumentName(documentId().name()));
         Matcher charset = CHARSET.matcher(header("content-type").orElse(""));
         String declared = charset.find() ? charset.group(1) : "";
-        return CompletableFuture.supplyAsync(
-                () -> DocumentDraft.ofFile(type, request.body().plain(), declared));
+        return center.draft(request.caller(), documentId(), type, request.body().plain(), declared);
     }
 
     public GrayRule grayRule() {
@@ -97,7 +97,7 @@ public record ConfigRequest(WebRequest request) {
         return ConfigClient.of(
                 request.caller(),
                 query("client").or(() -> header("x-config-client")).orElse(""),
-                Set.copyOf(Stream.concat(
+                new HashSet<>(Stream.concat(
                                 queryValues("label").stream(),
                                 split(header("x-config-labels").orElse("")))
                         .toList()));
@@ -119,9 +119,17 @@ public record ConfigRequest(WebRequest request) {
     public Duration waitTimeout() {
         String text = query("wait").orElse("0");
         return Durations.parse(text)
-                .filter(wait -> wait.compareTo(MAX_WAIT) <= 0)
+                .filter(ConfigRequest::isAllowedWait)
                 .orElseThrow(() -> new WebException(
                         400, "wait must be a duration of at most 10m, such as 30s or 2m, not '" + text + "'"));
+    }
+
+    private static boolean isAllowedWait(Duration wait) {
+        if (wait.compareTo(MAX_WAIT) > 0) {
+            ConfigLimits.WAIT.count();
+            return false;
+        }
+        return true;
     }
 
     public boolean wantsJson() {

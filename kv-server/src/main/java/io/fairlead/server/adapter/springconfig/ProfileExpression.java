@@ -7,8 +7,6 @@ import java.util.List;
  * {@code a & b | c} means {@code a & (b | c)}; Spring requires parentheses there.
  */
 final class ProfileExpression {
-    private static final int MAX_LENGTH = 1000;
-
     private final String text;
     private final List<String> active;
     private int position;
@@ -21,13 +19,10 @@ final class ProfileExpression {
     /**
      * Whether the active profiles satisfy the expression.
      *
-     * @throws IllegalArgumentException if it exceeds the length limit, which bounds the parser's recursion
+     * @throws LimitExceededException if it exceeds the length limit, which bounds the parser's recursion
      */
     static boolean matches(String expression, List<String> active) {
-        if (expression.length() > MAX_LENGTH) {
-            throw new IllegalArgumentException(
-                    "profile expression too long: " + expression.length() + " characters; the limit is " + MAX_LENGTH);
-        }
+        SpringLimits.PROFILE_EXPRESSION.check(expression.length());
         return new ProfileExpression(expression.replace(" ", ""), active).parseExpression();
     }
 

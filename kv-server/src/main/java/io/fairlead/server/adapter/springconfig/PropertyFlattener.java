@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.springconfig;
 
+import io.fairlead.server.service.configcenter.ConfigLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -8,34 +9,23 @@ import java.util.Map;
 
 /** Converts between nested maps and flat property names such as {@code servers[0].host}. */
 final class PropertyFlattener {
-    /** The nesting limit, far above any real configuration. */
-    private static final int MAX_DEPTH = 50;
-
-    /** Limits the total length of all names, because a few YAML aliases can expand to more than fits in memory. */
-    private static final int MAX_NAME_CHARS = 16 << 20;
-
     private final Map<String, Object> flat = new LinkedHashMap<>();
-    private int nameChars;
+    private final ExpansionMeter meter;
 
-    private PropertyFlattener() {}
+    private PropertyFlattener(ExpansionMeter meter) {
+        this.meter = meter;
+    }
 
-    /**
-     * Returns the values by their flat names.
-     *
-     * @throws IllegalArgumentException if the structure is too large, too deep or cyclic
-     */
-    static Map<String, Object> flatten(Map<?, ?> nested) {
-        PropertyFlattener names = new PropertyFlattener();
+    /** Returns the values by their flat names. Throws if the structure is too large, too deep or cyclic. */
+    static Map<String, Object> flatten(Map<?, ?> nested, ExpansionMeter meter) {
+        PropertyFlattener names = new PropertyFlattener(meter);
         names.add("", nested, 0);
         return names.flat;
     }
 
     private void add(String name, Object value, int depth) {
-        nameChars += name.length();
-        if (depth > MAX_DEPTH || nameChars > MAX_NAME_CHARS) {
-            throw new IllegalArgumentException("the properties are nested more than " + MAX_DEPTH
-                    + " levels deep, or their names exceed " + MAX_NAME_CHARS + " characters in total");
-        }
+        ConfigLimits.NESTING.check(depth);
+        meter.add((long) name.length() + (value instanceof String text ? text.length() : 0));
         if (value instanceof Map<?, ?> map && !map.isEmpty()) {
             map.forEach((key, inner) -> add(childName(name, key), inner, depth + 1));
         } else if (value instanceof Collection<?> list && !list.isEmpty()) {
@@ -50,15 +40,15 @@ final class PropertyFlattener {
 
     /** Keys that YAML does not parse as strings, such as {@code 404} or {@code on}, are put in brackets. */
     private static String childName(String name, Object key) {
-        if (key instanceof String text) {
-            return name.isEmpty() ? text : name + "." + text;
+        if (!(key instanceof YamlReader.Key parsed) || parsed.isString()) {
+            return name.isEmpty() ? key.toString() : name + "." + key;
         }
         return name + "[" + key + "]";
     }
 
-    static Map<String, Object> unflatten(Map<String, Object> flat) {
+    static Map<String, Object> unflatten(Map<String, Object> flat, ExpansionMeter meter) {
         Map<String, Object> root = new LinkedHashMap<>();
-        flat.forEach((name, value) -> put(root, splitName(name), value));
+        flat.forEach((name, value) -> put(root, splitName(name), value, meter));
         root.replaceAll((name, value) -> restoreLists(value));
         return root;
     }
@@ -68,7 +58,7 @@ final class PropertyFlattener {
         List<String> parts = new ArrayList<>();
         int start = 0;
         int bracket = -1; // index of the next bracket
-        for (int i = 0; i < name.length() && parts.size() < MAX_DEPTH; i++) {
+        for (int i = 0; i < name.length() && parts.size() < ConfigLimits.NESTING.max(); i++) {
             while (bracket < i || (bracket < name.length() && "[]".indexOf(name.charAt(bracket)) < 0)) {
                 bracket++;
             }
@@ -87,10 +77,15 @@ final class PropertyFlattener {
 
     /** If a prefix of the path already has a value, the rest stays one dotted name. */
     @SuppressWarnings("unchecked")
-    private static void put(Map<String, Object> into, List<String> path, Object value) {
-        Object inner = path.size() == 1 ? value : into.computeIfAbsent(path.get(0), name -> new LinkedHashMap<>());
+    private static void put(Map<String, Object> into, List<String> path, Object value, ExpansionMeter meter) {
+        Object inner = path.size() == 1
+                ? value
+                : into.computeIfAbsent(path.get(0), name -> {
+                    meter.add(name.length());
+                    return new LinkedHashMap<>(2);
+                });
         if (path.size() > 1 && inner instanceof Map) {
-            put((Map<String, Object>) inner, path.subList(1, path.size()), value);
+            put((Map<String, Object>) inner, path.subList(1, path.size()), value, meter);
         } else {
             into.put(String.join(".", path), value);
         }
@@ -108,7 +103,7 @@ final class PropertyFlattener {
             isList &= name.equals("[" + values.size() + "]");
             Object inner = restoreLists(entry.getValue());
             values.add(inner);
-            named.put(name.matches("(?s)\\[.*]") ? name.substring(1, name.length() - 1) : name, inner);
+            named.put(name.startsWith("[") && name.endsWith("]") ? name.substring(1, name.length() - 1) : name, inner);
         }
         return isList ? values : named;
     }

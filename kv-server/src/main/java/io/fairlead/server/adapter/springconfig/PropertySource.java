@@ -1,6 +1,8 @@
 package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentVersion;
@@ -13,14 +15,8 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.representer.Representer;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * The properties of one document, or of one part of a multi-document file.
@@ -29,20 +25,26 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * @param source the values by flat name, such as {@code servers[0].host}
  */
 record PropertySource(String name, Map<String, Object> source) {
+    private static final int MAX_PROBLEM_LENGTH = 1_000;
     private static final String ACTIVATION = "spring.config.activate.on-profile";
     private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("(?m)^[#!]---[ \\t]*(?:\\R|\\z)");
 
     /** Returns the parts of a document that are active for the profiles, highest precedence first. */
-    static List<PropertySource> of(DocumentId id, DocumentVersion version, List<String> profiles) {
+    static List<PropertySource> of(
+            DocumentId id, DocumentVersion version, List<String> profiles, ExpansionMeter meter) {
         try {
             return activeSources(
                     id.namespace() + "/" + id.name(),
                     version.type() == ContentType.PROPERTIES
-                            ? parseProperties(version.content())
-                            : parseYaml(version.content()),
+                            ? parseProperties(version.content(), meter)
+                            : parseYaml(version.content(), meter),
                     profiles);
-        } catch (IOException | YAMLException | IllegalArgumentException e) {
-            throw new WebException(500, "cannot parse " + id.name() + " as Spring properties: " + e.getMessage());
+        } catch (IOException | YAMLException | IllegalArgumentException | ConfigException e) {
+            String problem = String.valueOf(e.getMessage());
+            throw new WebException(
+                    500,
+                    "cannot parse " + id.name() + " as Spring properties: "
+                            + problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_LENGTH)));
         }
     }
 
@@ -64,51 +66,44 @@ record PropertySource(String name, Map<String, Object> source) {
     private static boolean isActive(Map<String, Object> part, List<String> profiles) {
         List<String> wanted = part.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(ACTIVATION))
-                .flatMap(entry -> List.of(String.valueOf(entry.getValue()).split(",", -1)).stream())
+                .map(entry -> String.valueOf(entry.getValue()))
                 .toList();
-        return wanted.isEmpty() || wanted.stream().anyMatch(one -> ProfileExpression.matches(one, profiles));
+        SpringLimits.VALUES.check(wanted.stream()
+                .flatMapToInt(String::chars)
+                .filter(c -> c == ',')
+                .count());
+        return wanted.isEmpty()
+                || wanted.stream()
+                        .flatMap(expressions -> Stream.of(expressions.split(",", -1)))
+                        .anyMatch(one -> ProfileExpression.matches(one, profiles));
     }
 
-    private static List<Map<String, Object>> parseProperties(String text) throws IOException {
+    private static List<Map<String, Object>> parseProperties(String text, ExpansionMeter meter) throws IOException {
+        String[] texts = DOCUMENT_SEPARATOR.split(text, ConfigLimits.PARTS.maxInt() + 1);
+        ConfigLimits.PARTS.check(texts.length);
         List<Map<String, Object>> parts = new ArrayList<>();
-        for (String part : DOCUMENT_SEPARATOR.split(text, -1)) {
+        for (String part : texts) {
             Properties read = new Properties();
             read.load(new StringReader(part));
             Map<String, Object> source = new TreeMap<>();
-            read.stringPropertyNames().forEach(name -> source.put(name, read.getProperty(name)));
+            meter.add(0);
+            read.forEach((name, value) -> {
+                meter.add((long) name.toString().length() + value.toString().length());
+                source.put(name.toString(), value);
+            });
             parts.add(source);
         }
         return parts;
     }
 
-    private static List<Map<String, Object>> parseYaml(String text) {
-        LoaderOptions loaderOptions = new LoaderOptions();
-        loaderOptions.setWarnOnDuplicateKeys(false); // It would log each duplicate on every request.
-        DumperOptions dumperOptions = new DumperOptions(); // unused, but the constructor requires it
-        Yaml yaml = new Yaml(
-                new SafeConstructor(loaderOptions),
-                new Representer(dumperOptions),
-                dumperOptions,
-                loaderOptions,
-                new NoTimestampResolver());
+    private static List<Map<String, Object>> parseYaml(String text, ExpansionMeter meter) {
         List<Map<String, Object>> parts = new ArrayList<>();
-        for (Object part : yaml.loadAll(text)) {
-            if (part instanceof Map<?, ?> map) {
-                parts.add(PropertyFlattener.flatten(map));
-            } else if (part != null) {
-                throw new IllegalArgumentException("the top level must be a mapping of names to values, not " + part);
+        YamlReader.read(text, part -> {
+            if (!(part instanceof Map<?, ?> map)) {
+                throw new IllegalArgumentException("the top level must be a mapping of names to values");
             }
-        }
+            parts.add(PropertyFlattener.flatten(map, meter));
+        });
         return parts;
-    }
-
-    /** Keeps {@code 2026-01-31} as a string instead of converting it to a timestamp. */
-    private static final class NoTimestampResolver extends Resolver {
-        @Override
-        public void addImplicitResolver(Tag tag, Pattern pattern, String first, int limit) {
-            if (tag != Tag.TIMESTAMP) {
-                super.addImplicitResolver(tag, pattern, first, limit);
-            }
-        }
     }
 }

@@ -2,11 +2,18 @@ package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
+import io.fairlead.server.limits.LimitGroup;
+import java.util.List;
 
 /** The API of Spring Cloud Config. */
 public final class SpringConfigModule implements AdapterModule {
     @Override
+    public List<LimitGroup> limits() {
+        return List.of(SpringLimits.GROUP);
+    }
+
+    @Override
     public void start(AdapterContext context) {
-        new SpringRoutes(context.configCenter()).addTo(context.routes());
+        new SpringRoutes(context.configCenter(), context.replica().memory()).addTo(context.routes());
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.springconfig;
 
+import io.fairlead.server.limits.Limit;
 import io.fairlead.server.service.configcenter.DocumentId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,23 @@ record SpringEnvironment(List<String> applications, List<String> profiles, Strin
     /** File extensions in Spring Boot's order; earlier ones take precedence. */
     private static final List<String> EXTENSIONS = List.of(".properties", ".yml", ".yaml");
 
+    /** Parses the comma-separated applications and profiles of a request. */
+    static SpringEnvironment parse(String applications, String profiles, String namespace) {
+        return new SpringEnvironment(
+                split(applications, SpringLimits.APPLICATIONS), split(profiles, SpringLimits.PROFILES), namespace);
+    }
+
+    /** A repeated name takes its last position, which has the highest precedence. */
+    private static List<String> split(String names, Limit limit) {
+        Set<String> distinct = new LinkedHashSet<>();
+        for (String name : names.split(",", -1)) {
+            distinct.remove(name);
+            distinct.add(name);
+            limit.check(distinct.size());
+        }
+        return List.copyOf(distinct);
+    }
+
     /**
      * The candidate documents, highest precedence first. Profile-specific documents override those without a profile,
      * and within each profile an application's own documents override the shared ones.
@@ -31,7 +49,7 @@ record SpringEnvironment(List<String> applications, List<String> profiles, Strin
         names.addAll(applications);
         List<String> suffixes = new ArrayList<>(List.of(""));
         profiles.forEach(profile -> suffixes.add("-" + profile));
-        List<DocumentId> documents = new ArrayList<>();
+        Set<DocumentId> documents = new LinkedHashSet<>();
         for (String suffix : reversed(suffixes)) {
             for (String name : reversed(names)) {
                 for (String extension : EXTENSIONS) {
@@ -39,7 +57,7 @@ record SpringEnvironment(List<String> applications, List<String> profiles, Strin
                 }
             }
         }
-        return documents;
+        return List.copyOf(documents);
     }
 
     private static List<String> reversed(Collection<String> names) {

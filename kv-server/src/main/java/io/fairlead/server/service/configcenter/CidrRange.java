@@ -10,6 +10,9 @@ final class CidrRange {
     private static final Pattern LITERAL =
             Pattern.compile("(" + BYTE + "\\.){3}" + BYTE + "|(?!\\.)[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
+    /** The longest form of an IPv6 address. The pattern takes quadratic time, so longer text is not matched. */
+    private static final int MAX_ADDRESS_LENGTH = 45;
+
     private final byte[] address;
     private final int prefixLength;
 
@@ -34,7 +37,10 @@ final class CidrRange {
     }
 
     boolean contains(String other) {
-        byte[] bytes = parseAddress(other);
+        return contains(parseAddress(other));
+    }
+
+    boolean contains(byte[] bytes) {
         if (bytes.length != address.length) {
             return false;
         }
@@ -47,9 +53,11 @@ final class CidrRange {
     }
 
     /** Returns an empty array if the text is not an IP address. */
-    private static byte[] parseAddress(String text) {
+    static byte[] parseAddress(String text) {
         try {
-            return LITERAL.matcher(text).matches() ? InetAddress.getByName(text).getAddress() : new byte[0];
+            return text.length() <= MAX_ADDRESS_LENGTH && LITERAL.matcher(text).matches()
+                    ? InetAddress.getByName(text).getAddress()
+                    : new byte[0];
         } catch (UnknownHostException e) {
             return new byte[0];
         }

@@ -13,21 +13,25 @@ import java.util.Map;
  * <p><b>Threads:</b> thread-safe.
  */
 public final class ClientVersionTracker {
-    private static final int MAX_ENTRIES = 20_000;
     private static final int MAX_RESULTS = 1_000;
 
     /** Limits memory use, because clients choose their own names. */
     private static final int MAX_NAME_LENGTH = 256;
 
     private final Clock clock;
-    private final Map<ClientKey, ClientVersion> entries = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ClientKey, ClientVersion> eldest) {
-            return size() > MAX_ENTRIES;
-        }
-    };
+    private final Map<ClientKey, ClientVersion> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private long bytes;
 
-    private record ClientKey(DocumentId document, String client, String address) {}
+    private record ClientKey(DocumentId document, String client, String address) {
+        long heapBytes() {
+            return 300
+                    + 2L
+                            * (document.namespace().length()
+                                    + document.group().length()
+                                    + document.name().length()
+                                    + client.length());
+        }
+    }
 
     /**
      * The version that a client has.
@@ -48,10 +52,16 @@ public final class ClientVersionTracker {
         String name = client.name().length() <= MAX_NAME_LENGTH
                 ? client.name()
                 : client.name().substring(0, MAX_NAME_LENGTH);
+        ClientKey key = new ClientKey(document, name, client.address());
         synchronized (entries) {
-            entries.put(
-                    new ClientKey(document, name, client.address()),
-                    new ClientVersion(name, client.address(), version, clock.millis()));
+            if (entries.put(key, new ClientVersion(name, client.address(), version, clock.millis())) == null) {
+                bytes += key.heapBytes();
+            }
+            while (ConfigLimits.TRACKED_CLIENTS.isExceededBy(bytes)) {
+                ClientKey eldest = entries.keySet().iterator().next();
+                entries.remove(eldest);
+                bytes -= eldest.heapBytes();
+            }
         }
     }
 

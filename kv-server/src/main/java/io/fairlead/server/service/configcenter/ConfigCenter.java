@@ -12,7 +12,6 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +29,11 @@ import java.util.function.Predicate;
  * <p><b>Threads:</b> thread-safe; no method blocks.
  */
 public final class ConfigCenter {
+    /** An estimate of the heap that the watch of a long poll uses. */
+    private static final int WATCH_BYTES = 1 << 10;
+
     private final Replica replica;
+    private final DocumentCache cache;
     private final DocumentStore documents;
     private final ClientVersionTracker versionTracker = new ClientVersionTracker(Clock.systemUTC());
 
@@ -39,7 +42,39 @@ public final class ConfigCenter {
      */
     public ConfigCenter(Replica replica, boolean trimsAtQuota) {
         this.replica = replica;
-        this.documents = new DocumentStore(replica, trimsAtQuota);
+        this.cache = new DocumentCache(replica.memory());
+        this.documents = new DocumentStore(replica, cache, trimsAtQuota);
+    }
+
+    /** Fails unless the caller may change the documents. Call it before their content is parsed. */
+    public CompletionStage<?> authorizeEdits(Caller caller, List<DocumentId> ids) {
+        return documents.authorizeEdits(caller, ids);
+    }
+
+    /** Rejects content that is too long to be published. Call it before the content is parsed. */
+    public void checkLength(long characters) {
+        if (characters > replica.maxRequestBytes() / 2) {
+            throw ConfigLimits.DOCUMENT.tooLarge(
+                    "half of " + replica.maxRequestBytes() + " bytes (--max-request-bytes);"
+                            + " document too large (it is stored twice, once for its history)");
+        }
+    }
+
+    /**
+     * Decodes and validates an uploaded file on a worker pool, after checking the caller's permission and the size.
+     *
+     * @param charset the charset that the sender declared; empty if none
+     */
+    public CompletionStage<DocumentDraft> draft(
+            Caller caller, DocumentId id, ContentType type, byte[] file, String charset) {
+        return authorizeEdits(caller, List.of(id)).thenCompose(allowed -> {
+            checkLength(file.length / 2); // UTF-16 shrinks to half when it is stored.
+            return CostlyWork.run(file.length, () -> {
+                DecodedText decoded = DecodedText.read(file, charset);
+                checkLength(decoded.text().length());
+                return DocumentDraft.of(type, decoded);
+            });
+        });
     }
 
     /** Publishes content to all clients. If it is unchanged, writes nothing and returns the current version. */
@@ -101,24 +136,40 @@ public final class ConfigCenter {
 
     /** Reads a document. The snapshot is empty if the document is not published. */
     public CompletionStage<DocumentSnapshot> read(Caller caller, DocumentId id) {
-        return documents.read(caller, List.of(id)).thenApply(found -> found.get(0));
+        return documents.read(caller, List.of(id), true).thenApply(found -> found.get(0));
     }
 
     /** Reads several documents at one revision, in the order of {@code ids}. */
     public CompletionStage<List<DocumentSnapshot>> read(Caller caller, List<DocumentId> ids) {
-        return documents.read(caller, ids);
+        return documents.read(caller, ids, true);
     }
 
-    /** Reads a document as soon as it satisfies {@code condition}, or when {@code timeout} expires. */
+    /** Like {@link #read(Caller, List)}, but without the content, so that the documents may have any size. */
+    public CompletionStage<List<DocumentSnapshot>> readWithoutContent(Caller caller, List<DocumentId> ids) {
+        return documents.read(caller, ids, false);
+    }
+
+    /**
+     * Reads a document as soon as it satisfies {@code condition}, or when {@code timeout} expires.
+     *
+     * @param conditionBytes the heap that the condition uses
+     */
     public CompletionStage<DocumentSnapshot> awaitChange(
-            Caller caller, DocumentId id, Predicate<DocumentSnapshot> condition, Duration timeout) {
-        return read(caller, id)
-                .thenCompose(now -> condition.test(now) || timeout.isZero()
-                        ? CompletableFuture.completedFuture(now)
-                        : LongPoll.start(caller, timeout)
-                                .awaitChange(matchesAfter(caller, id, now.revision(), condition))
-                                .thenCompose(match -> match.map(CompletableFuture::completedStage)
-                                        .orElseGet(() -> read(caller, id))));
+            Caller caller,
+            DocumentId id,
+            Predicate<DocumentSnapshot> condition,
+            long conditionBytes,
+            Duration timeout) {
+        return read(caller, id).thenCompose(now -> {
+            if (condition.test(now) || timeout.isZero()) {
+                return CompletableFuture.completedFuture(now);
+            }
+            caller.reserveForWait(WATCH_BYTES + conditionBytes);
+            return LongPoll.start(caller, timeout)
+                    .awaitChange(matchesAfter(caller, id, now.revision(), condition))
+                    .thenCompose(match ->
+                            match.map(CompletableFuture::completedStage).orElseGet(() -> read(caller, id)));
+        });
     }
 
     private LongPoll.ChangeSource<DocumentSnapshot> matchesAfter(
@@ -127,26 +178,19 @@ public final class ConfigCenter {
                 watch(caller, DocumentScope.of(id), revision, new DocumentChangeListener(condition, waiter))::close;
     }
 
-    /** Lists the published documents. */
+    /** Lists the published documents, if they fit into a response that is built in memory. */
     public CompletionStage<DocumentListing> list(Caller caller, DocumentScope scope) {
-        return list(caller, scope, 0);
+        return scan(caller, scope, 0)
+                .collect(DocumentSnapshot::heapBytes)
+                .thenApply(all -> new DocumentListing(all.items(), all.revision()));
     }
 
-    /** Lists the documents that were published at a revision; 0 means the current revision. */
-    public CompletionStage<DocumentListing> list(Caller caller, DocumentScope scope, long asOf) {
-        List<DocumentSnapshot> found = new ArrayList<>();
+    /** Lists any number of documents, without content, as they were published at a revision; 0 means the current one. */
+    public PagedScan<DocumentSnapshot> scan(Caller caller, DocumentScope scope, long asOf) {
         RangeRequest range = ConfigKeys.prefixRange(ConfigKeys.documentsPrefix(scope.namespace(), scope.group()))
                 .setRevision(asOf)
                 .build();
-        return documents
-                .scan(
-                        caller,
-                        range,
-                        entry -> DocumentSnapshot.of(entry)
-                                .filter(DocumentSnapshot::isPublished)
-                                .map(DocumentSnapshot::withoutContent)
-                                .ifPresent(found::add))
-                .thenApply(revision -> new DocumentListing(found, revision));
+        return new PagedScan<>(replica, caller, range, DocumentSnapshot::summaryOf);
     }
 
     /** The names of all namespaces that have documents, or had some. */
@@ -156,16 +200,14 @@ public final class ConfigCenter {
 
     /** Returns a document's versions, newest first, without content. The history outlives a deleted document. */
     public CompletionStage<List<DocumentVersion>> history(Caller caller, DocumentId id) {
-        List<DocumentVersion> versions = new ArrayList<>();
         RangeRequest all = ConfigKeys.prefixRange(ConfigKeys.historyPrefix(id)).build();
-        return documents
-                .scan(caller, all, entry -> {
-                    DocumentVersion version = DocumentCodec.decodeVersion(entry.getValue());
-                    if (version != null) {
-                        versions.add(version.withoutContent());
-                    }
-                })
-                .thenApply(revision -> versions.stream()
+        return new PagedScan<>(
+                        replica,
+                        caller,
+                        all,
+                        entry -> DocumentCodec.readVersion(id, entry).map(DocumentVersion::withoutContent))
+                .collect(DocumentVersion::heapBytes)
+                .thenApply(versions -> versions.items().stream()
                         .sorted(Comparator.comparingLong(DocumentVersion::number)
                                 .reversed())
                         .toList());
@@ -173,18 +215,19 @@ public final class ConfigCenter {
 
     /** Returns one version with its content. */
     public CompletionStage<DocumentVersion> version(Caller caller, DocumentId id, long number) {
-        List<DocumentVersion> found = new ArrayList<>();
         RangeRequest one = RangeRequest.newBuilder()
                 .setKey(ConfigKeys.versionKey(id, number))
                 .build();
-        return documents
-                .scan(caller, one, entry -> {
-                    DocumentVersion version = DocumentCodec.decodeVersion(entry.getValue());
-                    if (version != null) {
-                        found.add(version);
-                    }
-                })
-                .thenApply(revision -> found.stream()
+        return new PagedScan<>(
+                        replica,
+                        caller,
+                        one,
+                        entry -> DocumentCodec.readVersion(id, entry).or(() -> {
+                            throw ConfigException.notFound("the stored record of version " + number + " of " + id.name()
+                                    + " is malformed, probably because its key was written directly");
+                        }))
+                .next()
+                .thenApply(found -> found.items().stream()
                         .findFirst()
                         .orElseThrow(() -> ConfigException.notFound("version " + number + " of " + id.name()
                                 + " not found; the history keeps at most the last " + ConfigChange.KEPT_VERSIONS
@@ -202,7 +245,13 @@ public final class ConfigCenter {
             long after = to > 0 ? to : publicationBefore(Long.MAX_VALUE, id, all);
             long before = from > 0 ? from : publicationBefore(after, id, all);
             return version(caller, id, before)
-                    .thenCombine(version(caller, id, after), (old, now) -> TextDiff.of(id, old, now));
+                    .thenCombine(
+                            version(caller, id, after),
+                            (old, now) -> CostlyWork.runCharged(
+                                    replica.memory(),
+                                    old.heapBytes() + now.heapBytes(),
+                                    () -> TextDiff.of(id, old, now)))
+                    .thenCompose(diff -> diff);
         });
     }
 
@@ -226,6 +275,6 @@ public final class ConfigCenter {
      * @return the stream, which must be resumed when the listener becomes ready again
      */
     public WatchStream watch(Caller caller, DocumentScope scope, long after, ConfigListener listener) {
-        return ConfigWatch.open(replica, caller, scope, after, listener);
+        return ConfigWatch.open(replica, cache, caller, scope, after, listener);
     }
 }

@@ -14,22 +14,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigChange {
     /** How many versions the history keeps. */
-    static final int KEPT_VERSIONS = 100;
+    static final int KEPT_VERSIONS = ConfigLimits.VERSIONS.maxInt();
 
-    private final EditContext context;
+    private final DocumentId id;
+    private final EditContext.StoreState storeState;
+    private final boolean isUnchanged;
     private final DocumentVersion version;
     private final @Nullable Document after;
 
     /** {@code version} is the new entry of the history; {@code after} is what is published then, null for nothing. */
     ConfigChange(EditContext context, DocumentVersion version, @Nullable Document after) {
-        this.context = context;
+        // The context is not kept, because a release would then hold the old content of all its documents.
+        this.id = context.id();
+        this.storeState = context.storeState();
+        this.isUnchanged = after != null && after.equals(context.document());
         this.version = version;
         this.after = after;
     }
 
     /** The document to change. */
     public DocumentId id() {
-        return context.id();
+        return id;
     }
 
     /** The new version, or the present one if the document {@linkplain #isUnchanged is unchanged}. */
@@ -39,20 +44,22 @@ public final class ConfigChange {
 
     /** Whether the document already has the requested state, so that nothing is written. */
     public boolean isUnchanged() {
-        return after != null && after.equals(context.document());
+        return isUnchanged;
+    }
+
+    /** An estimate of the heap that this change uses. */
+    public long heapBytes() {
+        return after == null ? version.heapBytes() : after.heapBytes();
     }
 
     /** The result of a commit at {@code revision}. An unchanged document keeps its own revision. */
     public ChangeResult resultAt(long revision) {
-        return new ChangeResult(
-                id(), version, isUnchanged() ? context.storeState().modRevision() : revision);
+        return new ChangeResult(id(), version, isUnchanged() ? storeState.modRevision() : revision);
     }
 
     /** Adds the compares and, unless the document is unchanged, the writes. */
     public void addTo(TxnRequest.Builder txn) {
-        txn.addCompare(StoreOps.unchanged(
-                ConfigKeys.documentKey(id()).toStringUtf8(),
-                context.storeState().modRevision()));
+        txn.addCompare(StoreOps.unchanged(ConfigKeys.documentKey(id()).toStringUtf8(), storeState.modRevision()));
         if (!isUnchanged()) {
             // Also detects a document that was created and deleted meanwhile.
             txn.addCompare(StoreOps.unchanged(
@@ -66,9 +73,7 @@ public final class ConfigChange {
         ByteString document = ConfigKeys.documentKey(id());
         txn.addSuccess(put(ConfigKeys.versionKey(id(), version.number()), DocumentCodec.encode(version)));
         txn.addSuccess(after == null ? delete(document) : put(document, DocumentCodec.encode(after)));
-        context.storeState()
-                .obsoleteVersions()
-                .forEach(number -> txn.addSuccess(delete(ConfigKeys.versionKey(id(), number))));
+        storeState.obsoleteVersions().forEach(number -> txn.addSuccess(delete(ConfigKeys.versionKey(id(), number))));
     }
 
     private static RequestOp put(ByteString key, ByteString value) {

@@ -13,8 +13,16 @@ import java.util.Set;
 public record ConfigClient(String name, String address, Set<String> labels) {
     /** Creates a client from its reported name and labels. The name defaults to its address. */
     public static ConfigClient of(Caller caller, String name, Set<String> labels) {
+        ConfigLimits.CLIENT_LABELS.check(labels.size());
         String address = stripPort(caller.address());
-        return new ConfigClient(name.isEmpty() ? address : name, address, labels);
+        return new ConfigClient(name.isEmpty() ? address : name, address, Set.copyOf(labels));
+    }
+
+    /** {@return an estimate of the heap that this identity uses} */
+    public long heapBytes() {
+        return 128
+                + 2L * name.length()
+                + labels.stream().mapToLong(label -> 56 + 2L * label.length()).sum();
     }
 
     /** Removes the port, which differs for each connection. */

@@ -4,6 +4,9 @@ package io.fairlead.server.service.configcenter;
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** Messages quote names and content that a client chose. */
+    private static final int MAX_MESSAGE_LENGTH = 1_000;
+
     private final Reason reason;
 
     /** The kind of failure. */
@@ -17,7 +20,11 @@ public final class ConfigException extends RuntimeException {
     }
 
     private ConfigException(Reason reason, String message) {
-        super(message, null, false, false);
+        super(
+                message.length() > MAX_MESSAGE_LENGTH ? message.substring(0, MAX_MESSAGE_LENGTH) + "..." : message,
+                null,
+                false,
+                false);
         this.reason = reason;
     }
 
@@ -32,6 +39,11 @@ public final class ConfigException extends RuntimeException {
     static ConfigException notFound(DocumentId id) {
         return notFound(
                 "document " + id.name() + " not found in group " + id.group() + " of namespace " + id.namespace());
+    }
+
+    static ConfigException malformed(String what) {
+        return notFound("the stored record of " + what + " is malformed, probably because its key was written directly;"
+                + " publish the document again or delete it");
     }
 
     /** Reports that the current version is not the expected one; {@code actualVersion} is 0 if there is none. */

@@ -5,6 +5,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.RangeRequest;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The key layout of the config center:
@@ -21,6 +22,11 @@ import java.util.Optional;
 final class ConfigKeys {
     static final ByteString ROOT = ByteString.copyFromUtf8("@sys/config/");
 
+    /** No key of a document or version is longer: a character of a name takes at most three bytes. */
+    private static final int MAX_KEY_BYTES = 9 * ConfigLimits.NAME.maxInt() + 64;
+
+    private static final Pattern VERSION_NUMBER = Pattern.compile("\\d{10}|[1-9]\\d{10,18}");
+
     private ConfigKeys() {}
 
     static ByteString documentKey(DocumentId id) {
@@ -35,10 +41,11 @@ final class ConfigKeys {
 
     /** Returns the document that a key names; empty if it is not a document key. */
     static Optional<DocumentId> parseDocumentId(ByteString key) {
-        String[] names = key.toStringUtf8().split("/", -1);
+        String[] names = key.toStringUtf8().split("/", 7);
         try {
             return names.length == 6
                     ? Optional.of(new DocumentId(unescape(names[2]), unescape(names[4]), unescape(names[5])))
+                            .filter(id -> documentKey(id).equals(key))
                     : Optional.empty();
         } catch (ConfigException e) {
             return Optional.empty(); // No document has such a name.
@@ -54,8 +61,12 @@ final class ConfigKeys {
     /** The {@linkplain #historyPrefix history} that a key belongs to; nothing if it is not the key of a version. */
     static Optional<ByteString> parseHistoryPrefix(ByteString key) {
         String text = key.toStringUtf8();
-        String[] names = text.split("/", -1);
-        return names.length == 7 && names[3].equals("history")
+        String[] names = text.split("/", 8);
+        return names.length == 7
+                        && names[3].equals("history")
+                        && key.size() <= MAX_KEY_BYTES
+                        && key.isValidUtf8()
+                        && parseVersionNumber(key) > 0
                 ? Optional.of(utf8(text.substring(0, text.lastIndexOf('/') + 1)))
                 : Optional.empty();
     }
@@ -67,15 +78,35 @@ final class ConfigKeys {
     /** The number at the end of a version key; 0 if there is none. Keys sort by it only up to 10 digits. */
     static long parseVersionNumber(ByteString key) {
         String text = key.toStringUtf8();
+        String number = text.substring(text.lastIndexOf('/') + 1);
         try {
-            return Long.parseLong(text.substring(text.lastIndexOf('/') + 1));
+            return VERSION_NUMBER.matcher(number).matches() ? Long.parseLong(number) : 0;
         } catch (NumberFormatException e) {
             return 0;
         }
     }
 
-    static String parseNamespace(ByteString key) {
-        return unescape(key.toStringUtf8().split("/", -1)[2]);
+    /** The part of a key up to and including the slash after its namespace; empty if there is no such slash. */
+    static Optional<ByteString> parseNamespacePrefix(ByteString key) {
+        for (int i = ROOT.size(); i < key.size(); i++) {
+            if (key.byteAt(i) == '/') {
+                return Optional.of(key.substring(0, i + 1));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The namespace that a {@linkplain #parseNamespacePrefix prefix} names; empty if no namespace has this prefix. */
+    static Optional<String> parseNamespace(ByteString prefix) {
+        return Optional.of(unescape(
+                        prefix.substring(ROOT.size(), prefix.size() - 1).toStringUtf8()))
+                .filter(name -> !name.isEmpty() && name.length() <= ConfigLimits.NAME.max())
+                .filter(name -> namespacePrefix(name).equals(prefix));
+    }
+
+    /** The smallest key that sorts after a key. */
+    static ByteString successor(ByteString key) {
+        return key.concat(utf8("\0"));
     }
 
     /** The prefix of all keys of a namespace. */

@@ -1,6 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
@@ -9,6 +10,8 @@ import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Converts store watch events to document changes for a {@link ConfigListener}.
@@ -16,6 +19,7 @@ import io.fairlead.server.replica.Replica;
  * <p><b>Threads:</b> callbacks run on the watch thread.
  */
 final class ConfigWatch implements WatchListener {
+    private final DocumentCache cache;
     private final DocumentScope scope;
     private final ConfigListener listener;
     private final WatchStream stream;
@@ -23,7 +27,13 @@ final class ConfigWatch implements WatchListener {
     private boolean hasGap;
 
     private ConfigWatch(
-            Replica replica, Caller caller, DocumentScope scope, long afterRevision, ConfigListener listener) {
+            Replica replica,
+            DocumentCache cache,
+            Caller caller,
+            DocumentScope scope,
+            long afterRevision,
+            ConfigListener listener) {
+        this.cache = cache;
         this.scope = scope;
         this.listener = listener;
         this.afterRevision = afterRevision;
@@ -32,8 +42,13 @@ final class ConfigWatch implements WatchListener {
 
     /** Reports all changes after a revision, until the stream is closed or the caller cancels. */
     static WatchStream open(
-            Replica replica, Caller caller, DocumentScope scope, long afterRevision, ConfigListener listener) {
-        ConfigWatch watch = new ConfigWatch(replica, caller, scope, afterRevision, listener);
+            Replica replica,
+            DocumentCache cache,
+            Caller caller,
+            DocumentScope scope,
+            long afterRevision,
+            ConfigListener listener) {
+        ConfigWatch watch = new ConfigWatch(replica, cache, caller, scope, afterRevision, listener);
         watch.stream.create(WatchSpec.of(scope.range(), afterRevision + 1));
         caller.whenGivenUp(watch.stream::close);
         return watch.stream;
@@ -49,12 +64,25 @@ final class ConfigWatch implements WatchListener {
         listener.onStart(hasGap ? revision : afterRevision, hasGap);
     }
 
-    /** A delete event has an empty value, which decodes to a snapshot without a document. */
     @Override
     public void changed(long watchId, WatchEvents events) {
-        listener.onChanges(events.events().stream()
-                .flatMap(event -> DocumentSnapshot.of(event.getKv()).stream())
-                .toList());
+        List<DocumentSnapshot> changes = events.events().stream()
+                .flatMap(event -> decode(event.getKv()).stream())
+                .toList();
+        if (!changes.isEmpty()) {
+            listener.onChanges(changes);
+        }
+    }
+
+    /** Skips malformed records, so that clients keep the version that they have. */
+    private Optional<DocumentSnapshot> decode(KeyValue entry) {
+        long revision = entry.getModRevision();
+        boolean isDeletion = entry.getVersion() == 0;
+        return isDeletion
+                ? ConfigKeys.parseDocumentId(entry.getKey()).map(id -> new DocumentSnapshot(id, null, revision, false))
+                : DocumentCodec.readId(entry)
+                        .map(id -> cache.decode(id, entry, revision))
+                        .filter(DocumentSnapshot::isPublished);
     }
 
     /** Restarts the watch at the current revision and reports the gap. */

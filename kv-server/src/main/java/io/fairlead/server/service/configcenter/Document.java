@@ -29,6 +29,10 @@ public record Document(DocumentVersion current, @Nullable DocumentVersion gray) 
                 .orElse(current);
     }
 
+    long heapBytes() {
+        return current.heapBytes() + (gray == null ? 0 : gray.heapBytes());
+    }
+
     /** {@return a copy without content, for listings} */
     Document withoutContent() {
         return new Document(

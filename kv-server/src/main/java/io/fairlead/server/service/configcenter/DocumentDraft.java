@@ -32,7 +32,10 @@ public final class DocumentDraft {
      * @throws ConfigException if the file is not text, or not valid for {@code type}
      */
     public static DocumentDraft ofFile(ContentType type, byte[] file, String charset) {
-        DecodedText decoded = DecodedText.read(file, charset);
+        return of(type, DecodedText.read(file, charset));
+    }
+
+    static DocumentDraft of(ContentType type, DecodedText decoded) {
         return new DocumentDraft(type, decoded.text(), decoded.charset());
     }
 

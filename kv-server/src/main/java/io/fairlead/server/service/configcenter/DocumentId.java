@@ -14,8 +14,6 @@ public record DocumentId(String namespace, String group, String name) {
     /** The group used when a request names none. */
     public static final String DEFAULT_GROUP = "DEFAULT_GROUP";
 
-    private static final int MAX_LENGTH = 256;
-
     /** Checks the length of each name. */
     public DocumentId {
         check("namespace", namespace);
@@ -24,9 +22,9 @@ public record DocumentId(String namespace, String group, String name) {
     }
 
     private static void check(String what, String name) {
-        if (name.isEmpty() || name.length() > MAX_LENGTH) {
-            throw ConfigException.invalid(
-                    "the " + what + " name must have from 1 to " + MAX_LENGTH + " characters, not " + name.length());
+        if (name.isEmpty() || ConfigLimits.NAME.isExceededBy(name.length())) {
+            throw ConfigException.invalid("the " + what + " name must have from 1 to " + ConfigLimits.NAME.max()
+                    + " characters, not " + name.length());
         }
     }
 }

@@ -10,13 +10,25 @@ import org.jspecify.annotations.Nullable;
  * @param id the document
  * @param document the published document; null if there is none
  * @param revision the store revision
+ * @param isMalformed whether there is no document because its record cannot be read
  */
-public record DocumentSnapshot(DocumentId id, @Nullable Document document, long revision) {
-    /** Decodes a store entry; empty if its key is not a document key. */
-    static Optional<DocumentSnapshot> of(KeyValue entry) {
-        return ConfigKeys.parseDocumentId(entry.getKey())
-                .map(id -> new DocumentSnapshot(
-                        id, DocumentCodec.decodeDocument(entry.getValue()), entry.getModRevision()));
+public record DocumentSnapshot(DocumentId id, @Nullable Document document, long revision, boolean isMalformed) {
+    /** Decodes a store entry without its content; empty if it is malformed. */
+    static Optional<DocumentSnapshot> summaryOf(KeyValue entry) {
+        return DocumentCodec.readId(entry)
+                .flatMap(id -> Optional.ofNullable(DocumentCodec.readDocument(entry))
+                        .map(document ->
+                                new DocumentSnapshot(id, document.withoutContent(), entry.getModRevision(), false)));
+    }
+
+    /** {@return an estimate of the heap that this snapshot uses} */
+    public long heapBytes() {
+        return 160
+                + 2L
+                        * (id.namespace().length()
+                                + id.group().length()
+                                + id.name().length())
+                + (document == null ? 0 : document.heapBytes());
     }
 
     /** {@return whether there is a document} */
@@ -31,7 +43,7 @@ public record DocumentSnapshot(DocumentId id, @Nullable Document document, long 
      */
     public Document requireDocument() {
         if (document == null) {
-            throw ConfigException.notFound(id);
+            throw isMalformed ? ConfigException.malformed(id.name()) : ConfigException.notFound(id);
         }
         return document;
     }
@@ -46,6 +58,6 @@ public record DocumentSnapshot(DocumentId id, @Nullable Document document, long 
     }
 
     DocumentSnapshot withoutContent() {
-        return document == null ? this : new DocumentSnapshot(id, document.withoutContent(), revision);
+        return document == null ? this : new DocumentSnapshot(id, document.withoutContent(), revision, false);
     }
 }

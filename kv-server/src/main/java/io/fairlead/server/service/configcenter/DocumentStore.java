@@ -9,11 +9,11 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes documents in the store.
@@ -35,32 +34,71 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> thread-safe; stages complete on threads that allow long reads.
  */
 final class DocumentStore {
-    /** The page size of scans. It bounds memory use, because content can be large and listings discard it. */
-    private static final int PAGE_BYTES = 1 << 20;
+    /** A higher version number was not assigned here, and continuing from it could overflow. */
+    private static final long MAX_VERSION_NUMBER = Long.MAX_VALUE / 2;
+
+    /** The namespaces that one read looks up before it lets other reads run. */
+    private static final int NAMESPACES_PER_READ = 500;
 
     /** Old versions that one change deletes at most, which keeps its transaction small. */
     private static final int MAX_TRIMMED = 4;
 
     private final Replica replica;
+    private final DocumentCache cache;
     private final HistoryTrimmer trimmer;
 
-    DocumentStore(Replica replica, boolean trimsAtQuota) {
+    DocumentStore(Replica replica, DocumentCache cache, boolean trimsAtQuota) {
         this.replica = replica;
+        this.cache = cache;
         this.trimmer = new HistoryTrimmer(replica, trimsAtQuota);
     }
 
-    /** Reads several documents at one revision, in the order of {@code ids}. */
-    CompletionStage<List<DocumentSnapshot>> read(Caller caller, List<DocumentId> ids) {
+    /**
+     * Reads several documents at one revision, in the order of {@code ids}.
+     *
+     * @param withContent false to drop the content, which then does not count toward the limit
+     */
+    CompletionStage<List<DocumentSnapshot>> read(Caller caller, List<DocumentId> ids, boolean withContent) {
         TxnRequest.Builder ranges = TxnRequest.newBuilder();
         ids.forEach(id -> ranges.addSuccess(range(RangeRequest.newBuilder().setKey(ConfigKeys.documentKey(id)))));
-        return read(caller, ranges.build()).thenApply(found -> {
+        return replica.read(caller, Need.of(ranges.build()), Freshness.LINEARIZABLE, Length.LONG, store -> {
+            if (ids.size() == 1 && withContent) {
+                return List.of(firstDocument(ids.get(0), response(store.txn(ranges.build()))));
+            }
+            long revision = Math.max(1, store.currentRevision());
             List<DocumentSnapshot> snapshots = new ArrayList<>();
-            for (int i = 0; i < ids.size(); i++) {
-                snapshots.add(new DocumentSnapshot(
-                        ids.get(i), document(found, i), found.getHeader().getRevision()));
+            long bytes = 0;
+            for (DocumentId id : ids) {
+                List<KeyValue> found = PagedScan.entries(
+                        store,
+                        RangeRequest.newBuilder()
+                                .setKey(ConfigKeys.documentKey(id))
+                                .setRevision(revision));
+                DocumentSnapshot snapshot = withContent
+                        ? snapshot(id, found, revision)
+                        : snapshot(id, found, revision).withoutContent();
+                snapshots.add(snapshot);
+                if (snapshot.isPublished()) {
+                    bytes += withContent
+                            ? found.get(0).getValue().size()
+                            : snapshot.requireDocument().heapBytes();
+                    ConfigLimits.READ.check(bytes);
+                }
             }
             return snapshots;
         });
+    }
+
+    /** Fails unless the caller may change the documents, so that no content is parsed for others. */
+    CompletionStage<?> authorizeEdits(Caller caller, List<DocumentId> ids) {
+        TxnRequest.Builder writes = TxnRequest.newBuilder();
+        ids.forEach(id -> writes.addSuccessBuilder().getRequestPutBuilder().setKey(ConfigKeys.documentKey(id)));
+        Need need = Need.of(writes.build());
+        // Only a refusal goes through the replica, which audits it. An allowed request must not count twice toward a
+        // rate limit.
+        return ids.isEmpty() || replica.allows(caller, need)
+                ? CompletableFuture.completedFuture(true)
+                : replica.read(caller, need, Freshness.LOCAL, Length.SHORT, store -> true);
     }
 
     /** Prepares a change. One that writes nothing needs the same permissions as one that does. */
@@ -84,6 +122,7 @@ final class DocumentStore {
                         ConfigKeys.prefixRange(ConfigKeys.historyPrefix(id)).setKeysOnly(true)))
                 .build();
         return replica.read(edit.caller(), Need.of(ranges), Freshness.LINEARIZABLE, Length.LONG, store -> {
+            ConfigLimits.COMMENT.check(edit.comment().length());
             TxnResponse found = response(store.txn(ranges));
             Author author = new Author(
                     replica.user(edit.caller()),
@@ -91,8 +130,8 @@ final class DocumentStore {
                     edit.comment());
             return new EditContext(
                     id,
-                    document(found, 0),
-                    storeState(found, store.restoredRevision()),
+                    firstDocument(id, found).document(),
+                    storeState(id, found, store.restoredRevision()),
                     author,
                     edit.expectedVersion());
         });
@@ -102,20 +141,32 @@ final class DocumentStore {
      * Every version takes a revision, so none that was lost in a restore has a number above the restored revision. Members of
      * the previous release would delete the history after a jump; a cluster that follows the clock has none.
      */
-    private EditContext.StoreState storeState(TxnResponse found, long restored) {
+    private EditContext.StoreState storeState(DocumentId id, TxnResponse found, long restored) {
         List<KeyValue> document = found.getResponses(0).getResponseRange().getKvsList();
         List<Long> numbers = found.getResponses(1).getResponseRange().getKvsList().stream()
-                .map(entry -> ConfigKeys.parseVersionNumber(entry.getKey()))
+                .map(entry -> versionNumber(id, entry))
                 .filter(number -> number > 0)
                 .sorted()
                 .toList();
         boolean mayJump =
                 replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES || RestoredRevisions.isClockBased(restored);
         int obsolete = Math.max(0, Math.min(MAX_TRIMMED, numbers.size() + 1 - ConfigChange.KEPT_VERSIONS));
+        long highest = mayJump ? restored : 0;
+        for (long number : numbers) {
+            if (number > highest && (number <= MAX_VERSION_NUMBER || number == highest + 1)) {
+                highest = number;
+            }
+        }
         return new EditContext.StoreState(
                 document.isEmpty() ? 0 : document.get(0).getModRevision(),
-                Math.max(numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1), mayJump ? restored : 0),
-                numbers.subList(0, obsolete));
+                highest,
+                List.copyOf(numbers.subList(0, obsolete)));
+    }
+
+    /** The number in a key of a document's history; 0 if it is not the key of a version. */
+    private static long versionNumber(DocumentId id, KeyValue entry) {
+        long number = ConfigKeys.parseVersionNumber(entry.getKey());
+        return entry.getKey().equals(ConfigKeys.versionKey(id, number)) ? number : 0;
     }
 
     /**
@@ -139,11 +190,6 @@ final class DocumentStore {
                         : Optional.empty());
     }
 
-    private CompletionStage<TxnResponse> read(Caller caller, TxnRequest ranges) {
-        return replica.read(
-                caller, Need.of(ranges), Freshness.LINEARIZABLE, Length.LONG, store -> response(store.txn(ranges)));
-    }
-
     private static RequestOp range(RangeRequest.Builder request) {
         return RequestOp.newBuilder().setRequestRange(request).build();
     }
@@ -153,55 +199,62 @@ final class DocumentStore {
                 .toMessage(ResponseHeader.getDefaultInstance(), TxnResponse.parser());
     }
 
-    private static @Nullable Document document(TxnResponse response, int index) {
-        List<KeyValue> found = response.getResponses(index).getResponseRange().getKvsList();
+    private DocumentSnapshot firstDocument(DocumentId id, TxnResponse response) {
+        return snapshot(
+                id,
+                response.getResponses(0).getResponseRange().getKvsList(),
+                response.getHeader().getRevision());
+    }
+
+    private DocumentSnapshot snapshot(DocumentId id, List<KeyValue> found, long revision) {
         return found.isEmpty()
-                ? null
-                : DocumentCodec.decodeDocument(found.get(0).getValue());
-    }
-
-    /**
-     * Visits all keys of a range in order, at the revision of the request or else the current one.
-     *
-     * @return the revision that was read
-     */
-    CompletionStage<Long> scan(Caller caller, RangeRequest range, Consumer<KeyValue> visitor) {
-        return replica.read(
-                caller, Need.of(range), Freshness.LINEARIZABLE, Length.LONG, store -> scan(store, range, visitor));
-    }
-
-    /** Scans synchronously. Call only on a thread that allows long reads. */
-    static long scan(KvStore store, RangeRequest range, Consumer<KeyValue> visitor) {
-        long revision = range.getRevision() > 0 ? range.getRevision() : Math.max(1, store.currentRevision());
-        RangeRequest.Builder remaining = range.toBuilder().setRevision(revision);
-        RangeResponse page = page(store, remaining);
-        while (page.getKvsCount() > 0) {
-            page.getKvsList().forEach(visitor);
-            ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
-            page = page(store, remaining.setKey(last.concat(ByteString.copyFrom(new byte[1]))));
-        }
-        return remaining.getRevision();
+                ? new DocumentSnapshot(id, null, revision, false)
+                : cache.decode(id, found.get(0), revision);
     }
 
     /** Lists all namespaces, reading only the first key of each. */
     CompletionStage<List<String>> namespaces(Caller caller) {
-        RangeRequest all = ConfigKeys.prefixRange(ConfigKeys.ROOT).build();
-        return replica.read(caller, Need.of(all), Freshness.LINEARIZABLE, Length.LONG, store -> {
-            List<String> names = new ArrayList<>();
-            RangeRequest.Builder remaining = all.toBuilder().setKeysOnly(true).setLimit(1);
-            for (RangeResponse found = page(store, remaining);
-                    found.getKvsCount() > 0;
-                    found = page(store, remaining)) {
-                String name = ConfigKeys.parseNamespace(found.getKvs(0).getKey());
-                names.add(name);
-                remaining.setKey(ConfigKeys.prefixEnd(ConfigKeys.namespacePrefix(name)));
-            }
-            return names;
-        });
+        RangeRequest.Builder all = ConfigKeys.prefixRange(ConfigKeys.ROOT);
+        Need need = Need.of(all.build());
+        List<String> names = new ArrayList<>();
+        MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
+        return scanNamespaces(caller, need, all.setKeysOnly(true).setLimit(1), name -> {
+                    replica.memory().checkResponseSize(account.bytes());
+                    account.reserve(64 + 2L * name.length());
+                    names.add(name);
+                })
+                .whenComplete((done, failure) -> account.close())
+                .thenApply(done -> names);
     }
 
-    private static RangeResponse page(KvStore store, RangeRequest.Builder range) {
-        return RefusedException.throwIfError(store.page(range.build(), PAGE_BYTES))
-                .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
+    private CompletionStage<Boolean> scanNamespaces(
+            Caller caller, Need need, RangeRequest.Builder remaining, Consumer<String> visitor) {
+        return replica.read(
+                        caller,
+                        need,
+                        Freshness.LINEARIZABLE,
+                        Length.LONG,
+                        store -> readNamespaces(store, remaining, visitor))
+                .thenCompose(isDone -> isDone
+                        ? CompletableFuture.completedFuture(true)
+                        : scanNamespaces(caller, Need.NOTHING, remaining, visitor));
+    }
+
+    /** Visits some namespaces, advances {@code remaining}, and returns whether they were the last. */
+    private static boolean readNamespaces(KvStore store, RangeRequest.Builder remaining, Consumer<String> visitor) {
+        for (int i = 0; i < NAMESPACES_PER_READ; i++) {
+            List<KeyValue> found = PagedScan.entries(store, remaining);
+            if (found.isEmpty()) {
+                return true;
+            }
+            KeyValue first = found.get(0);
+            Optional<ByteString> prefix = ConfigKeys.parseNamespacePrefix(first.getKey());
+            prefix.flatMap(ConfigKeys::parseNamespace)
+                    .ifPresentOrElse(
+                            visitor,
+                            () -> DocumentCodec.report("document", first, "the key does not name a namespace"));
+            remaining.setKey(prefix.map(ConfigKeys::prefixEnd).orElseGet(() -> ConfigKeys.successor(first.getKey())));
+        }
+        return false;
     }
 }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,8 @@ public record DocumentVersion(
         String md5,
         String content,
         @Nullable GrayRule rule) {
+    private static final Pattern DIGEST = Pattern.compile("\\p{Alnum}{0,64}");
+
     /** The kind of change. */
     public enum Action {
         /** The content was published to all clients. */
@@ -45,6 +48,20 @@ public record DocumentVersion(
     public DocumentVersion {
         requireNonNull(type, "type"); // may be missing in JSON that another client wrote
         requireNonNull(content, "content");
+        requireNonNull(action, "action");
+        requireNonNull(author, "author");
+        if (number <= 0 || !DIGEST.matcher(md5).matches()) {
+            throw new IllegalArgumentException("invalid version number or digest");
+        }
+    }
+
+    /** {@return an estimate of the heap that this version uses} */
+    public long heapBytes() {
+        long characters = (long) content.length()
+                + author.user().length()
+                + author.address().length()
+                + author.comment().length();
+        return 320 + 2 * characters + (rule == null ? 0 : rule.heapBytes());
     }
 
     static DocumentVersion of(

@@ -49,6 +49,7 @@ record EditContext(
     }
 
     ConfigChange releaseGray(ContentType type, String content, GrayRule rule) {
+        rule.checkLimits();
         checkExpectedVersion(
                 requireDocument().grayRelease().map(DocumentVersion::number).orElse(0L));
         DocumentVersion released = requireDocument().gray();
@@ -75,6 +76,10 @@ record EditContext(
     }
 
     ConfigChange delete() {
+        if (document == null && storeState.modRevision != 0) { // The record is malformed.
+            checkExpectedVersion(0);
+            return changeTo(nextVersion(Action.DELETED, ContentType.TEXT, "", null), null);
+        }
         checkExpectedVersion(requireDocument().current().number());
         return changeTo(nextVersion(Action.DELETED, requireDocument().current().type(), "", null), null);
     }

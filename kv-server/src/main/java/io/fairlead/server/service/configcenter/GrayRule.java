@@ -1,8 +1,9 @@
 package io.fairlead.server.service.configcenter;
 
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -24,22 +25,62 @@ public record GrayRule(List<String> labels, List<String> addresses, int percent)
         if (percent < 0 || percent > 100) {
             throw ConfigException.invalid("percent must be from 1 to 100, not " + percent);
         }
-        addresses.forEach(CidrRange::parse);
+        labels = List.copyOf(labels);
+        addresses = new ParsedAddresses(addresses);
+    }
+
+    /** The addresses with their parsed form, because a change is matched against every client that waits for it. */
+    private static final class ParsedAddresses extends AbstractList<String> {
+        private final List<String> texts;
+        private final List<CidrRange> ranges;
+
+        ParsedAddresses(List<String> texts) {
+            this.texts = List.copyOf(texts);
+            this.ranges = texts.stream().map(CidrRange::parse).toList();
+        }
+
+        boolean covers(String address) {
+            if (ranges.isEmpty()) {
+                return false;
+            }
+            byte[] bytes = CidrRange.parseAddress(address);
+            return ranges.stream().anyMatch(range -> range.contains(bytes));
+        }
+
+        @Override
+        public String get(int index) {
+            return texts.get(index);
+        }
+
+        @Override
+        public int size() {
+            return texts.size();
+        }
+    }
+
+    /** Checks the limits for a new release. A rule that is already stored may exceed them. */
+    void checkLimits() {
+        ConfigLimits.GRAY_CONDITIONS.check((long) labels.size() + addresses.size());
+        labels.forEach(label -> ConfigLimits.GRAY_LABEL.check(label.length()));
+    }
+
+    long heapBytes() {
+        return 160L * addresses.size()
+                + labels.stream().mapToLong(label -> 56 + 2L * label.length()).sum();
     }
 
     /** Whether another rule has the same conditions, in any order. */
     boolean isSameAs(@Nullable GrayRule other) {
         return other != null
                 && percent == other.percent
-                && Set.copyOf(labels).equals(Set.copyOf(other.labels))
-                && Set.copyOf(addresses).equals(Set.copyOf(other.addresses));
+                && new HashSet<>(labels).equals(new HashSet<>(other.labels))
+                && new HashSet<>(addresses).equals(new HashSet<>(other.addresses));
     }
 
     /** Whether a client matches. A given percentage selects the same clients for all documents of a group. */
     boolean matches(ConfigClient client, DocumentId id) {
         return labels.stream().anyMatch(client.labels()::contains)
-                || addresses.stream()
-                        .anyMatch(address -> CidrRange.parse(address).contains(client.address()))
+                || ((ParsedAddresses) addresses).covers(client.address())
                 || bucket(client, id) < percent;
     }
 

@@ -40,6 +40,12 @@ final class HistoryTrimmer {
     /** The approximate size of a version, excluding its content. */
     private static final int RECORD_BYTES = 256;
 
+    /** The versions of one history that a pass deletes at most, which keeps its transaction small. */
+    private static final int MAX_DELETED = 128;
+
+    /** Bounds the memory of a pass. Further histories are not trimmed in it. */
+    private static final int MAX_MEASURED_KEY_BYTES = 8 << 20;
+
     private final Replica replica;
     private final long limitBytes;
     private final AtomicLong publishedBytes;
@@ -63,36 +69,73 @@ final class HistoryTrimmer {
                 publishedBytes.addAndGet(version.content().length() + RECORD_BYTES) >= limitBytes / PASSES_PER_LIMIT;
         if ((isDue || replica.alarms().contains(AlarmType.NOSPACE)) && isRunning.compareAndSet(false, true)) {
             publishedBytes.set(0);
-            var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::measure)
-                    .thenCompose(this::trim)
-                    .whenComplete((done, failure) -> {
-                        isRunning.set(false);
-                        if (failure != null) {
-                            LOG.debug("cannot trim document histories", failure);
-                        }
-                    });
+            var unused = measure().thenCompose(this::trim).whenComplete((done, failure) -> {
+                isRunning.set(false);
+                if (failure != null) {
+                    LOG.debug("cannot trim document histories", failure);
+                }
+            });
         }
     }
 
-    /** The bytes of each history, by the prefix of its keys; none if they cannot exceed the limit. */
-    private Map<ByteString, Long> measure(KvStore store) {
-        Map<ByteString, Long> sizes = new HashMap<>();
-        if (store.dbSizeInUseBytes() > limitBytes) {
-            DocumentStore.scan(
-                    store,
-                    ConfigKeys.prefixRange(ConfigKeys.ROOT).build(),
-                    entry -> ConfigKeys.parseHistoryPrefix(entry.getKey())
-                            .ifPresent(prefix -> sizes.merge(prefix, (long) entry.getSerializedSize(), Long::sum)));
+    /** The bytes of each history that can be trimmed, and of all others, which have a single version. */
+    private static final class Sizes {
+        final Map<ByteString, Long> trimmable = new HashMap<>();
+        long otherBytes;
+        private long keyBytes;
+        private ByteString history = ByteString.EMPTY;
+        private long historyBytes;
+
+        /** The versions of a history arrive one after another. */
+        void add(Entry version) {
+            ByteString prefix = ConfigKeys.parseHistoryPrefix(version.key).orElseThrow();
+            if (!prefix.equals(history)) {
+                history = prefix;
+                historyBytes = 0;
+            }
+            if (trimmable.containsKey(prefix)) {
+                trimmable.merge(prefix, version.bytes, Long::sum);
+            } else if (historyBytes > 0 && keyBytes < MAX_MEASURED_KEY_BYTES) {
+                keyBytes += prefix.size() + 128;
+                otherBytes -= historyBytes;
+                trimmable.put(prefix, historyBytes + version.bytes);
+            } else {
+                otherBytes += version.bytes;
+            }
+            historyBytes += version.bytes;
         }
-        return sizes;
     }
 
-    private CompletionStage<?> trim(Map<ByteString, Long> sizes) {
-        long share = largestShare(sizes.values(), limitBytes);
+    /** Measures nothing if the histories cannot exceed the limit. */
+    private CompletionStage<Sizes> measure() {
+        Sizes sizes = new Sizes();
+        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, KvStore::dbSizeInUseBytes)
+                .thenCompose(bytes -> bytes > limitBytes
+                        ? versions(ConfigKeys.ROOT).forEach(sizes::add).thenApply(revision -> sizes)
+                        : completedFuture(sizes));
+    }
+
+    private PagedScan<Entry> versions(ByteString prefix) {
+        return new PagedScan<>(
+                replica,
+                Caller.SERVER,
+                ConfigKeys.prefixRange(prefix).build(),
+                entry -> ConfigKeys.parseHistoryPrefix(entry.getKey())
+                        .map(history -> new Entry(entry.getKey(), entry.getSerializedSize())));
+    }
+
+    private CompletionStage<?> trim(Sizes sizes) {
+        long share = largestShare(sizes.trimmable.values(), Math.max(limitBytes / 2, limitBytes - sizes.otherBytes));
         CompletionStage<?> done = completedFuture(true);
-        for (Map.Entry<ByteString, Long> history : sizes.entrySet()) {
+        for (Map.Entry<ByteString, Long> history : sizes.trimmable.entrySet()) {
             if (history.getValue() > share) {
-                done = done.thenCompose(previous -> trim(history.getKey(), share));
+                done = done.thenCompose(previous -> trim(history.getKey(), share)
+                        .handle((trimmed, failure) -> {
+                            if (failure != null) { // The other histories can still be trimmed.
+                                LOG.debug("cannot trim a document history", failure);
+                            }
+                            return true;
+                        }));
             }
         }
         return done;
@@ -113,12 +156,9 @@ final class HistoryTrimmer {
     }
 
     private CompletionStage<?> trim(ByteString history, long share) {
-        return replica.read(
-                        Caller.SERVER,
-                        Need.NOTHING,
-                        Freshness.LOCAL,
-                        Length.LONG,
-                        store -> deleteExcessTxn(store, history, share))
+        return versions(history)
+                .collect(version -> 64L + version.key.size())
+                .thenApply(page -> deleteExcessTxn(new ArrayList<>(page.items()), share))
                 .thenCompose(txn -> {
                     if (txn.getSuccessCount() == 0) {
                         return completedFuture(true);
@@ -131,16 +171,11 @@ final class HistoryTrimmer {
                 });
     }
 
-    private static TxnRequest.Builder deleteExcessTxn(KvStore store, ByteString history, long share) {
-        List<Entry> versions = new ArrayList<>();
-        DocumentStore.scan(
-                store,
-                ConfigKeys.prefixRange(history).build(),
-                entry -> versions.add(new Entry(entry.getKey(), entry.getSerializedSize())));
+    private static TxnRequest.Builder deleteExcessTxn(List<Entry> versions, long share) {
         versions.sort(Comparator.comparingLong(version -> -ConfigKeys.parseVersionNumber(version.key)));
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         long bytes = 0;
-        for (int i = 0; i < versions.size(); i++) {
+        for (int i = 0; i < versions.size() && txn.getSuccessCount() < MAX_DELETED; i++) {
             bytes += versions.get(i).bytes;
             if (i > 0 && bytes > share) {
                 txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(versions.get(i).key);

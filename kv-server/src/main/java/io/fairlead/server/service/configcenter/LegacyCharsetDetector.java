@@ -21,11 +21,18 @@ final class LegacyCharsetDetector {
     private static final Set<String> NON_LATIN_CHARSETS =
             Set.of("WINDOWS-1251", "KOI8-R", "WINDOWS-1253", "ISO-8859-7", "WINDOWS-1255");
 
+    /** The library is slow, so it sees only this much from the first byte that is not ASCII. */
+    private static final int SAMPLE_BYTES = 128 << 10;
+
     private LegacyCharsetDetector() {}
 
     static Charset detect(byte[] text) {
         UniversalDetector detector = new UniversalDetector();
-        detector.handleData(text, 0, text.length);
+        int ascii = 0;
+        while (ascii < text.length && text[ascii] >= 0) {
+            ascii++;
+        }
+        detector.handleData(text, 0, Math.min(text.length, ascii + SAMPLE_BYTES));
         detector.dataEnd();
         @Nullable String detected = detector.getDetectedCharset();
         if (detected != null && MULTI_BYTE_CHARSETS.contains(detected)) {

@@ -1,11 +1,13 @@
 package io.fairlead.server.service.configcenter;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
-import io.fairlead.server.common.Json;
+import com.fasterxml.jackson.dataformat.toml.TomlFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +18,13 @@ final class SyntaxValidator {
     private static final Pattern BAD_ESCAPE =
             Pattern.compile("(?m)^(?![ \\t\\f]*[#!]).*?(?<!\\\\)(?:\\\\\\\\)*+(\\\\u(?![0-9a-fA-F]{4}))");
 
-    private static final ObjectMapper STRICT_JSON =
-            Json.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+    /** Does not keep field names for later calls, because clients choose them. */
+    private static final JsonFactory STRICT_JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
 
-    private static final ObjectMapper TOML = new TomlMapper();
+    private static final JsonFactory TOML = new TomlFactory();
 
     private SyntaxValidator() {}
 
@@ -32,7 +37,7 @@ final class SyntaxValidator {
         switch (type) {
             case YAML -> YamlValidator.check(text);
             case JSON -> checkJson(text);
-            case TOML -> parse(type, TOML, text);
+            case TOML -> checkToml(text);
             case PROPERTIES -> checkProperties(text);
             case TEXT -> {
                 // Plain text has no syntax.
@@ -48,15 +53,32 @@ final class SyntaxValidator {
         parse(ContentType.JSON, STRICT_JSON, text);
     }
 
-    private static void parse(ContentType type, ObjectMapper reader, String text) {
-        try {
-            var unused = reader.readTree(text);
+    /** The TOML parser builds a tree, with at most one node for each of these characters. */
+    private static void checkToml(String text) {
+        ConfigLimits.TOML_SEPARATORS.check(
+                text.chars().filter(c -> "=,.[{".indexOf(c) >= 0).count());
+        parse(ContentType.TOML, TOML, text);
+    }
+
+    private static void parse(ContentType type, JsonFactory format, String text) {
+        try (JsonParser parser = format.createParser(text)) {
+            do {
+                parser.nextToken();
+                parser.finishToken();
+            } while (parser.hasCurrentToken() && !parser.getParsingContext().inRoot());
+            if (parser.nextToken() != null) {
+                JsonLocation at = parser.currentTokenLocation();
+                throw syntaxError(
+                        type, TextPosition.format(at.getLineNr(), at.getColumnNr()), "unexpected text after the value");
+            }
         } catch (JsonProcessingException e) {
             @Nullable JsonLocation at = e.getLocation(); // null for depth and length limit errors
             throw syntaxError(
                     type,
                     at == null ? "unknown position" : TextPosition.format(at.getLineNr(), at.getColumnNr()),
                     e.getOriginalMessage());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

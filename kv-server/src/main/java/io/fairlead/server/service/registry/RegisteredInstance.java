@@ -1,5 +1,7 @@
 package io.fairlead.server.service.registry;
 
+import java.util.stream.Stream;
+
 /**
  * An instance with its lease and revision in the store.
  *
@@ -7,4 +9,14 @@ package io.fairlead.server.service.registry;
  * @param lease the lease id; 0 if the instance needs no heartbeats
  * @param revision the revision of its last change
  */
-public record RegisteredInstance(Instance instance, long lease, long revision) {}
+public record RegisteredInstance(Instance instance, long lease, long revision) {
+    /** {@return an estimate of the heap that this instance uses} */
+    public long heapBytes() {
+        return 400
+                + Stream.of(instance.metadata(), instance.extras())
+                        .flatMap(entries -> entries.entrySet().stream())
+                        .mapToLong(entry ->
+                                16L + entry.getKey().length() + entry.getValue().length())
+                        .sum();
+    }
+}

@@ -6,6 +6,8 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
@@ -16,6 +18,7 @@ import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigChange;
+import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.registry.InstanceChange;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -25,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
  * Applies releases. Weights, statuses and configuration change in one transaction, so watchers never see a partial
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any; nothing blocks.
  */
 public final class ReleaseService {
+    /** The reads of one release that are queued at a time, so that those of other clients get in between. */
+    private static final int BATCH_SIZE = 32;
 
     private final Replica replica;
     private final Registry registry;
@@ -72,13 +77,15 @@ public final class ReleaseService {
     }
 
     private CompletionStage<Optional<Result>> attempt(Caller caller, Release release) {
-        return prepareInstances(caller, release)
-                .thenCombine(prepareDocuments(release), PreparedRelease::new)
+        MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
+        return inBatches(release.instances(), one -> prepare(caller, release.reason(), one, account))
+                .thenCombine(inBatches(release.documents(), one -> prepare(one, account)), PreparedRelease::new)
                 .thenCompose(prepared -> execute(caller, prepared.toRequest())
                         .thenApply(response -> response.getSucceeded()
                                 ? Optional.of(
                                         prepared.resultAt(response.getHeader().getRevision()))
-                                : Optional.empty()));
+                                : Optional.<Result>empty()))
+                .whenComplete((result, failure) -> account.close());
     }
 
     /** A release that changes nothing makes no log entry: its compares are evaluated by a linearizable read. */
@@ -95,32 +102,46 @@ public final class ReleaseService {
                         .toMessage(ResponseHeader.getDefaultInstance(), TxnResponse.parser()));
     }
 
-    private CompletionStage<List<InstanceChange>> prepareInstances(Caller caller, Release release) {
-        return allOf(release.instances().stream()
-                .map(one -> registry.prepare(caller, one.key(), release.reason(), one.change())
-                        .thenApply(change -> requireExisting(one.key(), change)))
-                .toList());
+    private CompletionStage<InstanceChange> prepare(
+            Caller caller, String reason, Release.InstanceUpdate update, MemoryBudget.Account account) {
+        return registry.prepare(caller, update.key(), reason, update.change()).thenApply(change -> {
+            if (change == null) {
+                throw new InstanceNotFoundException(update.key());
+            }
+            reserve(account, 2 * change.resultAt(0).heapBytes());
+            return change;
+        });
     }
 
-    private static InstanceChange requireExisting(InstanceKey key, @Nullable InstanceChange change) {
-        if (change == null) {
-            throw new InstanceNotFoundException(key);
+    private CompletionStage<ConfigChange> prepare(Release.DocumentUpdate update, MemoryBudget.Account account) {
+        return configs.prepare(update.edit(), update.draft()).thenApply(change -> {
+            reserve(account, change.heapBytes());
+            return change;
+        });
+    }
+
+    /** A short request can name large stored records, which are all held until the release is written. */
+    private void reserve(MemoryBudget.Account account, long bytes) {
+        long maxBytes = replica.memory().maxResponseBytes();
+        if (account.bytes() + bytes > maxBytes) {
+            throw ConfigLimits.RELEASE_BYTES.tooLarge(LimitGroup.formatBytes(maxBytes));
         }
-        return change;
+        account.reserve(bytes);
     }
 
-    private CompletionStage<List<ConfigChange>> prepareDocuments(Release release) {
-        return allOf(release.documents().stream()
-                .map(one -> configs.prepare(one.edit(), one.draft()))
-                .toList());
-    }
-
-    private static <T> CompletionStage<List<T>> allOf(List<CompletionStage<T>> stages) {
-        CompletionStage<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (CompletionStage<T> stage : stages) {
-            all = all.thenCombine(stage, (list, one) -> {
-                list.add(one);
-                return list;
+    private static <U, C> CompletionStage<List<C>> inBatches(List<U> updates, Function<U, CompletionStage<C>> prepare) {
+        CompletionStage<List<C>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (int start = 0; start < updates.size(); start += BATCH_SIZE) {
+            List<U> batch = updates.subList(start, Math.min(updates.size(), start + BATCH_SIZE));
+            all = all.thenCompose(earlier -> {
+                CompletionStage<List<C>> prepared = CompletableFuture.completedFuture(earlier);
+                for (U update : batch) {
+                    prepared = prepared.thenCombine(prepare.apply(update), (list, one) -> {
+                        list.add(one);
+                        return list;
+                    });
+                }
+                return prepared;
             });
         }
         return all;

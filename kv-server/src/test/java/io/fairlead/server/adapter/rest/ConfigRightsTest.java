@@ -67,6 +67,20 @@ class ConfigRightsTest {
         member.close();
     }
 
+    @Test
+    void permission_and_size_are_checked_before_syntax() {
+        String path = "/config/v1/documents/unparsed.yml?namespace=prod";
+        String release = "{\"documents\":[{\"namespace\":\"prod\",\"name\":\"unparsed.yml\",\"content\":\"[\"}]}";
+
+        assertThat(as("auditor", "PUT", path, "[").status()).isEqualTo(403);
+        assertThat(as("auditor", "POST", "/registry/v1/releases", release).status())
+                .isEqualTo(403);
+        assertThat(as("auditor", "PUT", "/registry/v1/services/x/instances/x", "[")
+                        .status())
+                .isEqualTo(403);
+        assertThat(as("editor", "PUT", path, "]".repeat(800_000)).body()).contains("config_document_bytes");
+    }
+
     private static Answer as(String user, String method, String path, String body) {
         String password = Base64.getEncoder().encodeToString((user + ":" + user).getBytes(StandardCharsets.UTF_8));
         return http.send(method, path, body, "authorization", "Basic " + password);

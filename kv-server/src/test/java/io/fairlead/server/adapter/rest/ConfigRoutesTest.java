@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.PutRequest;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.TestMember;
@@ -47,6 +48,50 @@ class ConfigRoutesTest {
 
     private static Answer get(String path, String... headers) {
         return http.send("GET", DOCUMENTS + path, "", headers);
+    }
+
+    private static void store(String key, String value) {
+        var unused = member.kv()
+                .put(PutRequest.newBuilder()
+                        .setKey(TestMember.utf8("@sys/config/" + key))
+                        .setValue(TestMember.utf8(value))
+                        .build());
+    }
+
+    @Test
+    void malformed_records_affect_only_themselves() {
+        done("PUT", "good?namespace=bad", "1");
+        store("bad/doc/DEFAULT_GROUP/no-action", "{\"current\":{\"number\":1,\"type\":\"text\",\"content\":\"\"}}");
+        store("bad/doc/DEFAULT_GROUP/garbage", "null");
+        store("bad/doc/no-group", "{}");
+        store("bad/history/DEFAULT_GROUP/good/" + Long.MAX_VALUE, "{}");
+        store("bad%z/doc/g/d", "{}");
+        store("b", "{}");
+
+        assertThat(http.send("GET", "/config/v1/documents?namespace=bad").json().findValuesAsText("document"))
+                .containsExactly("good");
+        assertThat(http.send("GET", "/config/v1/namespaces").body())
+                .contains("\"bad\"")
+                .doesNotContain("%z", "\"b\"");
+        assertThat(done("PUT", "good?namespace=bad", "2").get("version").asLong())
+                .isEqualTo(2);
+        assertThat(get("good/history?namespace=bad").json().get("versions")).hasSize(2);
+        assertThat(get("garbage?namespace=bad").body()).contains("malformed");
+        done("DELETE", "garbage?namespace=bad", "");
+        done("PUT", "no-action?namespace=bad", "repaired");
+        assertThat(get("no-action?namespace=bad").body()).isEqualTo("repaired");
+    }
+
+    @Test
+    void a_list_of_several_pages_is_complete() {
+        for (String name : List.of("a", "b", "c")) {
+            done("PUT", name + "?namespace=pages", "x".repeat(140_000));
+        }
+
+        assertThat(http.send("GET", "/config/v1/documents?namespace=pages")
+                        .json()
+                        .findValuesAsText("document"))
+                .containsExactly("a", "b", "c");
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.fairlead.server.adapter.springconfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +12,12 @@ import org.junit.jupiter.api.Test;
 
 /** Settings between their two forms, however many there are, and however deep. */
 class PropertyFlattenerTest {
+    private final ExpansionMeter meter = new ExpansionMeter(new MemoryBudget(1L << 30, System::nanoTime));
+
     @Test
     void what_is_in_brackets_is_one_name() {
         Map<String, Object> nested = PropertyFlattener.unflatten(
-                Map.of("servers[0].host", "a", "labels[a.b].c", "d", "x[0][1]", "e", "open[f.g", "h", "[", "i"));
+                Map.of("servers[0].host", "a", "labels[a.b].c", "d", "x[0][1]", "e", "open[f.g", "h", "[", "i"), meter);
 
         assertThat(nested)
                 .containsEntry("servers", List.of(Map.of("host", "a")))
@@ -24,7 +28,8 @@ class PropertyFlattenerTest {
 
     @Test
     void a_name_with_any_number_of_parts_can_be_nested() {
-        assertThat(PropertyFlattener.unflatten(Map.of("a.".repeat(100_000), 1))).containsOnlyKeys("a");
+        assertThat(PropertyFlattener.unflatten(Map.of("a.".repeat(100_000), 1), meter))
+                .containsOnlyKeys("a");
     }
 
     @Test
@@ -32,9 +37,9 @@ class PropertyFlattenerTest {
         List<Object> itself = new ArrayList<>();
         itself.add(itself);
 
-        assertThatThrownBy(() -> PropertyFlattener.flatten(Map.of("a", itself)))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("nested more than 50 levels deep");
+        assertThatThrownBy(() -> PropertyFlattener.flatten(Map.of("a", itself), meter))
+                .isInstanceOf(LimitExceededException.class)
+                .hasMessageContaining("config_nesting");
     }
 
     /** As a few lines of YAML with anchors make it. */
@@ -46,6 +51,6 @@ class PropertyFlattenerTest {
         }
         Map<String, Object> settings = Map.of("a", all);
 
-        assertThatThrownBy(() -> PropertyFlattener.flatten(settings)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> PropertyFlattener.flatten(settings, meter)).isInstanceOf(LimitExceededException.class);
     }
 }

@@ -8,6 +8,8 @@ import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +41,38 @@ class SpringRoutesTest {
                         http.send("GET", path).json().get("propertySources").spliterator(), false)
                 .map(source -> source.get("name").asText() + " " + source.get("source"))
                 .toList();
+    }
+
+    @Test
+    void repeated_names_count_once_and_too_many_are_rejected() {
+        publish("names", "orders-eu.yml", "a: 1");
+        String many = IntStream.range(0, 100).mapToObj(String::valueOf).collect(Collectors.joining(","));
+
+        assertThat(sources("/spring/orders/" + "eu,".repeat(100) + "eu/names")).hasSize(1);
+        assertThat(http.send("GET", "/spring/" + many + "/eu").body()).contains("spring_applications");
+        assertThat(http.send("GET", "/spring/orders/" + many).body()).contains("spring_profiles");
+    }
+
+    @Test
+    void aliases_and_merge_keys_are_expanded() {
+        publish("merge", "orders.yml", "a: &a {x: 1, y: on}\nb: {x: 2, <<: [*a, {y: 3, 404: ~}]}\nc: !!set {k}\n");
+
+        assertThat(sources("/spring/orders/default/merge"))
+                .containsExactly(
+                        "merge/orders.yml {\"a.x\":1,\"a.y\":true,\"b.x\":2,\"b.y\":true,\"b[404]\":\"\",\"c[0]\":\"k\"}");
+    }
+
+    @Test
+    void a_stored_document_that_expands_too_far_is_rejected_when_read() {
+        publish(
+                "bomb&type=text",
+                "orders.yml",
+                "t: &t " + "x".repeat(10_000) + "\nlist: [" + "*t,".repeat(1_000) + "]");
+
+        Answer answer = http.send("GET", "/spring/orders/default/bomb");
+
+        assertThat(answer.status()).isEqualTo(413);
+        assertThat(answer.body()).contains("config_yaml_alias_characters");
     }
 
     @Test

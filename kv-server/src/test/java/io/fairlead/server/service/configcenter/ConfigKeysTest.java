@@ -13,7 +13,8 @@ class ConfigKeysTest {
         DocumentId id = new DocumentId(name, name, name);
         ByteString key = ConfigKeys.documentKey(id);
         assertThat(ConfigKeys.parseDocumentId(key)).contains(id);
-        assertThat(ConfigKeys.parseNamespace(key)).isEqualTo(name);
+        assertThat(ConfigKeys.parseNamespacePrefix(key).flatMap(ConfigKeys::parseNamespace))
+                .contains(name);
         assertThat(ConfigKeys.parseVersionNumber(ConfigKeys.versionKey(id, 12))).isEqualTo(12);
     }
 

@@ -3,6 +3,7 @@ package io.fairlead.server.service.configcenter;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fairlead.server.limits.LimitExceededException;
 import org.junit.jupiter.api.Test;
 
 class SyntaxValidatorTest {
@@ -22,6 +23,34 @@ class SyntaxValidatorTest {
         assertRight(ContentType.YAML, "");
         assertRight(ContentType.YAML, "a: 1\r\n---\r\na: 2\r\n");
         assertRight(ContentType.YAML, "a: !secret x\nb: &b {c: 1}\nd:\n  <<: *b\n  c: 2\n");
+    }
+
+    private static void assertExceeds(ContentType type, String text, String limit) {
+        assertThatThrownBy(() -> SyntaxValidator.check(type, text))
+                .isInstanceOf(LimitExceededException.class)
+                .hasMessageContaining(limit);
+    }
+
+    @Test
+    void many_aliases_are_accepted_unless_they_expand_too_far() {
+        assertRight(ContentType.YAML, "base: &b {x: 1}\nall:\n" + "- {<<: *b, y: 2}\n".repeat(500));
+        String part = "---\ntext: &t " + "x".repeat(10_000) + "\nlist: [" + "*t,".repeat(250) + "]\n";
+        assertRight(ContentType.YAML, part);
+        assertExceeds(ContentType.YAML, part + part, "config_yaml_alias_characters");
+        assertExceeds(
+                ContentType.YAML,
+                "a: &a [" + "[],".repeat(500) + "]\nb: [" + "*a,".repeat(500) + "]",
+                "config_yaml_alias_values");
+        assertWrong(ContentType.YAML, "a: &a [*a]", "line 1, column 8", "inside the value");
+    }
+
+    @Test
+    void deep_yaml_and_toml_are_rejected() {
+        assertExceeds(ContentType.YAML, "[".repeat(10_000), "config_nesting");
+        assertExceeds(ContentType.YAML, "{<<: ".repeat(10_000), "config_nesting");
+        assertExceeds(ContentType.TOML, "a.".repeat(200_000) + "a=1", "config_toml_separators");
+        assertWrong(ContentType.TOML, "a=" + "[".repeat(50_000), "depth");
+        assertWrong(ContentType.TOML, "a=" + "{a=".repeat(50_000), "depth");
     }
 
     @Test

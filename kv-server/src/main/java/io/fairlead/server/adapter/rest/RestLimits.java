@@ -1,0 +1,16 @@
+package io.fairlead.server.adapter.rest;
+
+import io.fairlead.server.limits.Limit;
+import io.fairlead.server.limits.LimitGroup;
+
+/** The limits of the native API that do not belong to the registry or the config center. */
+final class RestLimits {
+    static final LimitGroup GROUP = new LimitGroup("Cluster status API");
+
+    static final Limit CLUSTER_QUERIES =
+            GROUP.number("cluster_concurrent_queries", "Number of concurrent requests that query all members", 64, "");
+    static final Limit REVISIONS =
+            GROUP.number("cluster_time_revisions", "Number of revisions in a request for their times", 100, "");
+
+    private RestLimits() {}
+}
