@@ -96,7 +96,7 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
     }
 
     private CompletionStage<WebResponse> read(WebRequest request, String path) {
-        DataTree tree = treeCache.tree();
+        DataTree tree = treeCache.loadedTree();
         Znode node = tree.get(path);
         Reason.NO_AUTH.unless(Acls.allows(node, Acls.READ, identities(request.caller())));
         ObjectNode json = Json.MAPPER.createObjectNode().put("path", path);

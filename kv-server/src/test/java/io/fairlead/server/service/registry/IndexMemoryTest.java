@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.AdapterSupport;
@@ -50,8 +51,16 @@ class IndexMemoryTest {
     }
 
     @AfterEach
-    void removeBallast() {
+    void removeBallastAndInstances() {
         ballast.tryHold(0);
+        write(RequestOp.newBuilder()
+                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
+                                .setKey(ByteString.copyFrom(InstanceKey.all().from()))
+                                .setRangeEnd(
+                                        ByteString.copyFrom(InstanceKey.all().to())))
+                        .build())
+                .join();
+        eventually(() -> assertThat(replica.indexes().neededBytes()).isLessThan(5_000));
     }
 
     private CompletableFuture<KvResult> write(RequestOp op) {

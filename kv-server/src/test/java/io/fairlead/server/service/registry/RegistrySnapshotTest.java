@@ -27,7 +27,7 @@ class RegistrySnapshotTest {
             RegisteredInstance instance = typical(i / 20, 999_900 + i);
             builder.add(instance.instance().key(), instance);
         }
-        long reportedBySerialCollector = 1979L << 20;
+        long reportedBySerialCollector = 1911L << 20;
 
         assertThat(builder.build().heapBytes() * 10_000)
                 .isLessThan(new IndexAllowance(reportedBySerialCollector).allowedBytes());
