@@ -26,14 +26,18 @@ final class RefusalLog {
         log(limit.tooLarge(limit.maxText()), client);
     }
 
-    static synchronized void log(Throwable cause, String client) {
+    static void log(Throwable cause, String client) {
+        log(String.valueOf(cause.getMessage()), client);
+    }
+
+    static synchronized void log(String cause, String client) {
         long now = System.nanoTime();
         if (now - periodStartNanos > PERIOD_NANOS) {
             periodStartNanos = now;
             LOGGED.clear();
         }
-        if (LOGGED.size() < MAX_LINES_PER_PERIOD && LOGGED.add(String.valueOf(cause.getMessage()))) {
-            LOG.warn("ZooKeeper request rejected: client={} cause={}", client, cause.getMessage());
+        if (LOGGED.size() < MAX_LINES_PER_PERIOD && LOGGED.add(cause)) {
+            LOG.warn("ZooKeeper request rejected: client={} cause={}", client, cause);
         }
     }
 }

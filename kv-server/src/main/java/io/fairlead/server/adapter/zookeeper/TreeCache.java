@@ -243,6 +243,7 @@ final class TreeCache {
                             if (request.getSession() == 0 && caller != Caller.SERVER) {
                                 RefusedException.throwIfOverLimit(result);
                             }
+                            result.exceededLimits().forEach(limit -> RefusalLog.log(limit.message(), caller.address()));
                             List<TreeWriteResult> results = RefusedException.throwIfError(result)
                                     .toMessage(ResponseHeader.getDefaultInstance(), TreeResponse.parser())
                                     .getWritesList();
