@@ -62,7 +62,7 @@ final class Jute {
 
     static void writeData(ByteBuf out, Znode node) {
         out.writeInt(node.hasData() ? node.getData().size() : -1)
-                .writeBytes(node.getData().toByteArray());
+                .writeBytes(node.getData().asReadOnlyByteBuffer());
     }
 
     static void writeStat(ByteBuf out, Znode node, int dataLength, ZnodeChildren children) {

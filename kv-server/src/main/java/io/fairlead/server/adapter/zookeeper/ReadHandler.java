@@ -15,6 +15,9 @@ import java.util.function.ToIntBiFunction;
 
 /** Handles one connection's reads and watches, which this member serves locally. */
 final class ReadHandler implements WatchTable.Watcher {
+    private static final int COSTLY_BYTES = 64 << 10;
+    private static final int COSTLY_NAMES = 2_000;
+
     private final TreeCache treeCache;
     private final WatchTable watches;
     private final ConnectionCredentials credentials;
@@ -25,6 +28,22 @@ final class ReadHandler implements WatchTable.Watcher {
         this.watches = watches;
         this.credentials = credentials;
         this.replies = replies;
+    }
+
+    /** Whether a request is a read that may take long. Many at once must not run before other clients' requests. */
+    boolean isCostly(ByteBuf request) {
+        DataTree tree = treeCache.tree();
+        return switch (request.skipBytes(Integer.BYTES).readInt()) {
+            case OpCode.GET_DATA -> {
+                Znode node = tree.find(Jute.readString(request));
+                yield node != null && node.getData().size() > COSTLY_BYTES;
+            }
+            case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 ->
+                tree.childNames(Jute.readString(request)).size() > COSTLY_NAMES;
+            case OpCode.SET_WATCHES, OpCode.SET_WATCHES2 -> request.readableBytes() > COSTLY_BYTES;
+            case OpCode.MULTI_READ, OpCode.GET_EPHEMERALS, OpCode.GET_ALL_CHILDREN_NUMBER -> true;
+            default -> false;
+        };
     }
 
     void handle(int xid, int code, ByteBuf in, long session) {

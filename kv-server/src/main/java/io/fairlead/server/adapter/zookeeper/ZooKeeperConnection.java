@@ -197,7 +197,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void processQueue() {
-        process(!isCostly);
+        process(false);
     }
 
     private void process(boolean hasTurn) {
@@ -206,8 +206,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
         isProcessing = true;
         try {
-            if (hasTurn) {
-                takeTurn();
+            if (hasTurn || !isCostly) {
+                takeTurn(hasTurn);
             }
             if (isCostly && !waitsForTurn && canProceed()) {
                 waitsForTurn = true;
@@ -224,7 +224,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void takeTurn() {
+    private void takeTurn(boolean allowsCostlyReads) {
         long start = System.nanoTime();
         while (canProceed()) {
             Runnable reply = pendingReply;
@@ -235,6 +235,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 ByteBuf request = queued.first();
                 queued.removeFirst();
                 connect(request);
+            } else if (!allowsCostlyReads && reads.isCostly(queued.first())) {
+                isCostly = true;
+                return;
             } else {
                 processNext();
             }
