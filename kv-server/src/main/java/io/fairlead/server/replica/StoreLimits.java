@@ -110,8 +110,11 @@ public final class StoreLimits {
             "15 s, and 1/4 of the heap",
             "");
     static final Limit LONG_READS = QUEUES.number("queue_long_reads", "Queued long reads", 10_000, "");
-    static final Limit LEASE_REQUESTS =
-            QUEUES.number("queue_lease_requests", "Lease requests that wait for the leader", 200_000, "");
+    static final Limit LEASE_REQUESTS = QUEUES.variable(
+            "queue_lease_requests",
+            "Lease requests that wait for the leader",
+            "1 per 4 KiB of the heap, at most 200,000",
+            "");
     static final Limit UPDATE_ATTEMPTS = QUEUES.number(
             "queue_update_attempts",
             "Attempts of an update that conflicts with concurrent writes",

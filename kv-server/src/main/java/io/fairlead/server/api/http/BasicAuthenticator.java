@@ -26,7 +26,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class BasicAuthenticator {
     private static final String BASIC = "Basic ";
-    private static final int MAX_CACHE_SIZE = 100_000;
+    /** The token of the longest user name has 1.4 KB, so a cache takes at most 1/40 of the heap. */
+    private static final long MAX_CACHE_SIZE = Runtime.getRuntime().maxMemory() >> 16;
+
     private static final long CACHE_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Authenticator authenticator;

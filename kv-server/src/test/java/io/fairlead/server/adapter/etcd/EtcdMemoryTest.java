@@ -9,11 +9,15 @@ import io.fairlead.kv.proto.LeaderResponse;
 import io.fairlead.kv.proto.LockRequest;
 import io.fairlead.kv.proto.LockResponse;
 import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.SnapshotRequest;
+import io.fairlead.kv.proto.SnapshotResponse;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.kv.proto.WatchCreateRequest;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.proto.WatchResponse;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.proto.reflection.v1.ServerReflectionRequest;
 import io.fairlead.server.api.proto.reflection.v1.ServerReflectionResponse;
@@ -154,6 +158,27 @@ class EtcdMemoryTest {
                 .addAllSuccess(Collections.nCopies(
                         40, RequestOp.newBuilder().setRequestTxn(inner).build()))
                 .build();
+    }
+
+    @Test
+    void a_snapshot_request_without_permission_takes_no_place() throws Exception {
+        try (TestMember secured = new TestMember("--bcrypt-cost=4")) {
+            AdapterSupport.enableUsers(new HttpTester(secured.port()));
+            long before = EtcdLimits.SNAPSHOT_DOWNLOADS.timesExceeded();
+            List<TestMember.Stream<SnapshotRequest, SnapshotResponse>> streams = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                streams.add(secured.stream(
+                        "etcdserverpb.Maintenance/Snapshot",
+                        SnapshotRequest.getDefaultInstance(),
+                        SnapshotResponse.getDefaultInstance()));
+            }
+            streams.forEach(stream -> stream.send(SnapshotRequest.getDefaultInstance()));
+
+            for (var stream : streams) {
+                assertThat(stream.status().getDescription()).isEqualTo("etcdserver: user name is empty");
+            }
+            assertThat(EtcdLimits.SNAPSHOT_DOWNLOADS.timesExceeded()).isEqualTo(before);
+        }
     }
 
     @Test
