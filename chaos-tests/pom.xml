@@ -90,6 +90,7 @@
       <id>fuzz</id>
       <properties>
         <fuzz.seconds>60</fuzz.seconds>
+        <fuzz.only/>
       </properties>
       <dependencies>
         <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version><scope>test</scope></dependency>
@@ -107,9 +108,12 @@
                   <target>
                     <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.basedir}" fork="true" failonerror="true">
                       <jvmarg value="-Xmx1g"/>
+                      <jvmarg value="-Dfuzz.only=${fuzz.only}"/>
                       <arg value="--target_class=io.fairlead.chaos.input.Fuzzing"/>
                       <arg value="--instrumentation_includes=io.fairlead.**"/>
-                      <arg value="--disabled_hooks=**"/>
+                      <arg value="--custom_hook_includes=io.fairlead.**"/>
+                      <arg value="--instrumentation_excludes=io.fairlead.kv.proto.**:io.fairlead.server.api.proto.**:io.fairlead.server.adapter.xds.proto.**:io.fairlead.server.adapter.nacos.proto.**"/>
+                      <arg value="--custom_hook_excludes=io.fairlead.kv.proto.**:io.fairlead.server.api.proto.**:io.fairlead.server.adapter.xds.proto.**:io.fairlead.server.adapter.nacos.proto.**"/>
                       <arg value="--reproducer_path=target"/>
                       <arg value="-artifact_prefix=target/"/>
                       <arg value="-max_total_time=${fuzz.seconds}"/>

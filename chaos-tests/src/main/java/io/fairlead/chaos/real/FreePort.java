@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Finds ports for members, which come and go. They lie below those that systems give to outgoing connections: one of these
  * could take the place of a member that is down.
  */
-final class FreePort {
+public final class FreePort {
     private static final int FIRST = 15_000;
     private static final int COUNT = 17_000;
     private static final AtomicInteger NEXT =
@@ -19,7 +19,7 @@ final class FreePort {
     private FreePort() {}
 
     /** A port on which nobody listens, and none that was given before. */
-    static int next() {
+    public static int next() {
         for (int tries = 0; tries < COUNT; tries++) {
             int port = FIRST + NEXT.getAndIncrement() % COUNT;
             if (isFree(port)) {

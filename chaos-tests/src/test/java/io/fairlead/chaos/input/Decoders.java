@@ -7,12 +7,18 @@ import io.fairlead.raft.netty.codec.PeerInput;
 import io.fairlead.raft.session.SessionInput;
 import io.fairlead.raft.storage.StorageInput;
 import io.fairlead.server.ServerInput;
+import io.fairlead.server.adapter.consul.ConsulFilterInput;
 import io.fairlead.server.adapter.consul.ConsulInput;
+import io.fairlead.server.adapter.dns.DnsInput;
 import io.fairlead.server.adapter.etcd.gateway.GatewayInput;
+import io.fairlead.server.adapter.etcd2.Etcd2Input;
 import io.fairlead.server.adapter.eureka.EurekaInput;
 import io.fairlead.server.adapter.nacos.NacosInput;
+import io.fairlead.server.adapter.nacos.NacosRequestInput;
 import io.fairlead.server.adapter.rest.RestInput;
 import io.fairlead.server.adapter.springconfig.SpringInput;
+import io.fairlead.server.adapter.xds.XdsInput;
+import io.fairlead.server.adapter.zookeeper.ZooKeeperConnectionInput;
 import io.fairlead.server.adapter.zookeeper.ZooKeeperInput;
 import io.fairlead.server.api.http.WebInput;
 import io.fairlead.server.auth.AuthInput;
@@ -42,6 +48,12 @@ final class Decoders {
                     NacosInput::decoders,
                     ConsulInput::decoders,
                     ZooKeeperInput::decoders,
+                    ZooKeeperConnectionInput::decoders,
+                    NacosRequestInput::decoders,
+                    ConsulFilterInput::decoders,
+                    DnsInput::decoders,
+                    XdsInput::decoders,
+                    Etcd2Input::decoders,
                     ConfigInput::decoders,
                     SpringInput::decoders,
                     SettingsInput::decoders,

@@ -1,22 +1,31 @@
 package io.fairlead.chaos.input;
 
+import io.fairlead.server.FuzzedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * Lets Jazzer look for broken input: it changes what it has so that ever more of our code is reached. The first byte of an
  * input says which decoder it is for. {@code ./mvnw verify -Pfuzz}, as CONTRIBUTING.md has it.
  */
 public final class Fuzzing {
-    private static final List<Decoder> DECODERS = Decoders.ALL;
+    private static final List<Decoder> DECODERS = Decoders.ALL.stream()
+            .filter(decoder -> decoder.name().startsWith(System.getProperty("fuzz.only", "")))
+            .toList();
 
     private Fuzzing() {}
 
     /** Called once by Jazzer, before it reads the inputs that it begins with. */
-    public static void fuzzerInitialize() throws IOException {
+    public static void fuzzerInitialize() throws IOException, ReflectiveOperationException {
+        // Jazzer reports every other connection as a finding. Only the fuzz profile has its classes.
+        BiPredicate<String, Integer> isAllowed = FuzzedMember::isOwnAddress;
+        Class.forName("com.code_intelligence.jazzer.api.BugDetectors")
+                .getMethod("allowNetworkConnections", BiPredicate.class)
+                .invoke(null, isAllowed);
         Path corpus = Files.createDirectories(Path.of("target", "fuzzing"));
         for (int i = 0; i < DECODERS.size(); i++) {
             List<byte[]> samples = DECODERS.get(i).samples();

@@ -1,0 +1,71 @@
+package io.fairlead.server.adapter.dns;
+
+import io.fairlead.chaos.input.Decoder;
+import io.fairlead.server.FuzzedMember;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.xbill.DNS.ClientSubnetOption;
+import org.xbill.DNS.CookieOption;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Header;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/** What DNS clients send. */
+public final class DnsInput {
+    private static final int MAX_ANSWERED_BYTES = 2000;
+
+    private DnsInput() {}
+
+    /** Queries of each type that is served. */
+    public static List<Decoder> decoders() {
+        return List.of(FuzzedMember.decoder(
+                "dns: queries",
+                List.of(
+                        query("web.public.fairlead.", Type.A),
+                        query("web.fairlead.", Type.TXT),
+                        query("_web._tcp.public.fairlead.", Type.SRV),
+                        query("7f000001.addr.fairlead.", Type.ANY),
+                        query("fairlead.", Type.SOA)),
+                DnsInput::send));
+    }
+
+    private static byte[] query(String name, int type) {
+        Message query = new Message(1);
+        query.addRecord(Record.newRecord(Name.fromConstantString(name), type, DClass.IN), Section.QUESTION);
+        query.addRecord(
+                new OPTRecord(
+                        1232,
+                        0,
+                        0,
+                        0,
+                        new CookieOption(new byte[8]),
+                        new ClientSubnetOption(32, InetAddress.getLoopbackAddress())),
+                Section.ADDITIONAL);
+        return query.toWire();
+    }
+
+    /** Everything with the header of a query gets a response that can be parsed. */
+    private static void send(FuzzedMember member, byte[] input) throws IOException {
+        if (input.length < Header.LENGTH || input.length > MAX_ANSWERED_BYTES || input[2] < 0) {
+            return;
+        }
+        try (Socket socket = member.dns()) {
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(2 + input.length)
+                            .putShort((short) input.length)
+                            .put(input)
+                            .array());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            var unused = new Message(in.readNBytes(in.readUnsignedShort()));
+        }
+    }
+}

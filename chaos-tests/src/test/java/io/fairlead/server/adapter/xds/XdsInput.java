@@ -1,0 +1,54 @@
+package io.fairlead.server.adapter.xds;
+
+import io.fairlead.chaos.input.Decoder;
+import io.fairlead.server.FuzzedMember;
+import io.fairlead.server.adapter.xds.proto.Xds;
+import java.util.List;
+
+/** What xDS clients send. */
+public final class XdsInput {
+    private static final String SERVICE = "envoy.service.discovery.v3.AggregatedDiscoveryService/";
+    private static final List<String> TYPES =
+            List.of(XdsResources.CLUSTER, XdsResources.ENDPOINTS, XdsResources.LISTENER);
+    private static final List<String> NAMES = List.of("web", "web.public.fairlead", "web:80", "*");
+
+    private XdsInput() {}
+
+    /** Requests of both variants of the protocol. */
+    public static List<Decoder> decoders() {
+        return List.of(
+                decoder(
+                        "xds: state of the world",
+                        "StreamAggregatedResources",
+                        TYPES.stream()
+                                .map(type -> Xds.DiscoveryRequest.newBuilder()
+                                        .setTypeUrl(type)
+                                        .addAllResourceNames(NAMES)
+                                        .setErrorDetail(
+                                                Xds.Rejection.newBuilder().setMessage("no"))
+                                        .build()
+                                        .toByteArray())
+                                .toList()),
+                decoder(
+                        "xds: deltas",
+                        "DeltaAggregatedResources",
+                        TYPES.stream()
+                                .map(type -> Xds.DeltaDiscoveryRequest.newBuilder()
+                                        .setTypeUrl(type)
+                                        .addAllResourceNamesSubscribe(NAMES)
+                                        .addResourceNamesUnsubscribe("db")
+                                        .putInitialResourceVersions("old", "1")
+                                        .build()
+                                        .toByteArray())
+                                .toList()));
+    }
+
+    /** A valid request follows each input, because a request for an unknown type gets no response. */
+    private static Decoder decoder(String name, String method, List<byte[]> samples) {
+        return FuzzedMember.decoder(
+                name,
+                samples,
+                (member, input) ->
+                        member.grpc(SERVICE + method, input, samples.get(0)).cancel("done", null));
+    }
+}
