@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * accepts any request: services are not owned by an agent.
  */
 final class AgentRoutes {
-    private static final int MAX_OUTPUT = 4096;
 
     private final Registry registry;
     private final ServiceIdIndex services;
@@ -38,13 +37,13 @@ final class AgentRoutes {
 
     void addTo(WebRoutes routes) {
         String agent = ConsulRoutes.ROOT + "/agent";
-        routes.add("PUT", agent + "/service/register", ConsulResponses.withErrorMapping(this::register))
+        routes.add("PUT", agent + "/service/register", ConsulResponses.withJsonBody(this::register))
                 .add("PUT", agent + "/service/deregister/{id*}", ConsulResponses.withErrorMapping(this::deregister))
                 .add(
                         "PUT",
                         agent + "/service/maintenance/{id*}",
                         ConsulResponses.withErrorMapping(this::setMaintenance))
-                .add("PUT", agent + "/check/register", ConsulResponses.withErrorMapping(this::addCheck))
+                .add("PUT", agent + "/check/register", ConsulResponses.withJsonBody(this::addCheck))
                 .add("PUT", agent + "/check/deregister/{id*}", ConsulResponses.withErrorMapping(this::removeCheck))
                 .add(
                         "PUT",
@@ -58,15 +57,15 @@ final class AgentRoutes {
                         "PUT",
                         agent + "/check/fail/{id*}",
                         ConsulResponses.withErrorMapping(request -> updateTtlCheck(request, "critical")))
-                .add("PUT", agent + "/check/update/{id*}", ConsulResponses.withErrorMapping(this::updateCheck))
+                .add("PUT", agent + "/check/update/{id*}", ConsulResponses.withJsonBody(this::updateCheck))
                 .add(
                         "PUT",
                         ConsulRoutes.ROOT + "/catalog/register",
-                        ConsulResponses.withErrorMapping(this::catalogRegister))
+                        ConsulResponses.withJsonBody(this::catalogRegister))
                 .add(
                         "PUT",
                         ConsulRoutes.ROOT + "/catalog/deregister",
-                        ConsulResponses.withErrorMapping(this::catalogDeregister));
+                        ConsulResponses.withJsonBody(this::catalogDeregister));
     }
 
     private CompletionStage<WebResponse> register(WebRequest request) {
@@ -151,6 +150,7 @@ final class AgentRoutes {
         List<JsonBody> definitions = Stream.concat(Stream.of(body.get("Check")), body.get("Checks").elements().stream())
                 .filter(check -> !check.asObject().isEmpty())
                 .toList();
+        ConsulResponses.check(ConsulLimits.CHECKS, definitions.size());
         List<CheckDefinition> checks = new ArrayList<>();
         for (JsonBody one : definitions) {
             int number = checks.size() + 1;
@@ -165,11 +165,13 @@ final class AgentRoutes {
     /** Sets an instance's checks: at most one TTL check, and the active checks that members run. */
     private static InstanceBuilder withChecks(
             InstanceBuilder builder, Map<String, String> extras, List<CheckDefinition> checks) {
+        ConsulResponses.check(ConsulLimits.CHECKS, checks.size());
         CheckDefinition ttlCheck = null;
         CheckDefinition activeCheck = null;
         for (CheckDefinition check : checks) {
             boolean isTtlCheck = check.kind().equals(CheckDefinition.TTL);
             if (isTtlCheck && ttlCheck != null) {
+                ConsulLimits.TTL_CHECKS.count();
                 throw new WebException(400, "Invalid check: a service can have at most one TTL check");
             }
             ttlCheck = isTtlCheck ? check : ttlCheck;
@@ -284,17 +286,20 @@ final class AgentRoutes {
         return requireServiceOfCheck(request)
                 .thenCompose(found -> {
                     Instance instance = found.instance();
-                    boolean isTtlCheck = ConsulMetadata.checks(instance).stream()
+                    List<CheckDefinition> checks = ConsulMetadata.checks(found);
+                    boolean isTtlCheck = checks.stream()
                             .anyMatch(check ->
                                     check.id().equals(id) && check.kind().equals(CheckDefinition.TTL));
-                    if (!isTtlCheck && !ConsulMetadata.checks(instance).isEmpty()) {
+                    if (!isTtlCheck && !checks.isEmpty()) {
                         throw new WebException(500, "CheckID \"" + id + "\" does not have associated TTL");
                     }
                     if (!instance.isHeartbeatOverdue()
                             && ConsulCatalogJson.ttlCheckStatus(instance).equals(status)) {
                         return registry.renew(request.caller(), instance.key());
                     }
-                    String output = note.length() > MAX_OUTPUT ? note.substring(0, MAX_OUTPUT) : note;
+                    String output = ConsulLimits.OUTPUT.isExceededBy(note.length())
+                            ? note.substring(0, ConsulLimits.OUTPUT.maxInt())
+                            : note;
                     return registry.renew(
                             request.caller(),
                             instance.key(),
@@ -368,7 +373,8 @@ final class AgentRoutes {
                         return null;
                     }
                     List<CheckDefinition> checks = Stream.concat(
-                                    ConsulMetadata.checks(old).stream()
+                                    ConsulMetadata.checks(new RegisteredInstance(old, found.lease(), found.revision()))
+                                            .stream()
                                             .filter(check -> !check.id().equals(id)),
                                     replacement.stream())
                             .toList();

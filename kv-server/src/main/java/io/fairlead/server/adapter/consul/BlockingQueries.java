@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
@@ -11,6 +12,8 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LongPoll;
+import io.fairlead.server.replica.RangeCursor;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -28,6 +31,9 @@ import java.util.function.Supplier;
  * <p><b>Threads:</b> any; nothing blocks. A query that has waited continues on the worker.
  */
 final class BlockingQueries {
+    /** Beyond this size of the keys, a query that times out gets a new index, which clients must expect anyway. */
+    private static final int MAX_COMPARED_BYTES = 512 << 10;
+
     private final Replica replica;
     private final Worker worker;
     private final SharedWatches watches;
@@ -40,9 +46,9 @@ final class BlockingQueries {
      * @param revision a store revision at which the content was current
      * @param oldestIndex a lower index from a client is known to predate a restore
      */
-    record Result(Supplier<WebResponse> response, long index, long revision, long oldestIndex) {
-        WebResponse withIndex(long responseIndex) {
-            return ConsulResponses.withIndex(responseIndex, response.get());
+    record Result(Supplier<CompletionStage<WebResponse>> response, long index, long revision, long oldestIndex) {
+        CompletionStage<WebResponse> withIndex(long responseIndex) {
+            return response.get().thenApply(rendered -> ConsulResponses.withIndex(responseIndex, rendered));
         }
     }
 
@@ -67,7 +73,7 @@ final class BlockingQueries {
                 : readBeforeWaiting(options, read).thenCompose(first -> timesOut(request, options, watched, first));
         return timedOut.thenCompose(isTimedOut -> read.apply(options.freshness())
                 .thenCompose(now -> (isTimedOut ? isUnchanged(watched, index, now) : completedFuture(false))
-                        .thenApply(isSame -> now.withIndex(isSame ? index : now.index))));
+                        .thenCompose(isSame -> now.withIndex(isSame ? index : now.index))));
     }
 
     /** Responds as soon as the response meets a condition, or on timeout. For queries that wait by content hash. */
@@ -81,9 +87,15 @@ final class BlockingQueries {
         return startPoll(request, BlockingQueryOptions.of(request.query()))
                 .readUntil(
                         () -> read.apply(Freshness.LINEARIZABLE)
-                                .thenApply(now -> new Rendered(now.withIndex(now.index), now.revision)),
+                                .thenCompose(now -> now.withIndex(now.index)
+                                        .thenApply(response -> new Rendered(response, now.revision))),
                         now -> condition.test(now.response),
-                        now -> watches.changesAfter(watched, now.revision))
+                        now -> {
+                            request.caller()
+                                    .reserveForWait(SharedWatches.heapBytes(watched)
+                                            + now.response.content().plain().length);
+                            return watches.changesAfter(watched, now.revision);
+                        })
                 .thenApply(Rendered::response);
     }
 
@@ -105,6 +117,7 @@ final class BlockingQueries {
         }
         // If nothing has changed since the index, the history is not needed, and may be compacted.
         long seen = first.index > options.index() ? options.index() : first.revision;
+        request.caller().reserveForWait(SharedWatches.heapBytes(watched));
         return startPoll(request, options)
                 .awaitChange(watches.changesAfter(watched, seen))
                 .thenApply(Optional::isEmpty);
@@ -126,14 +139,27 @@ final class BlockingQueries {
         if (now.index <= clientIndex) {
             return completedFuture(true);
         }
-        List<RangeRequest> ranges = watched.stream()
-                .map(range -> ConsulKvSnapshot.rangeRequest(range).toBuilder()
-                        .setKeysOnly(true)
-                        .build())
-                .toList();
         return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
-            Optional<List<KeyValue>> before = ConsulKvSnapshot.readAt(store, ranges, clientIndex);
-            return before.isPresent() && before.equals(ConsulKvSnapshot.readAt(store, ranges, now.revision));
+            try {
+                return watched.stream().allMatch(range -> hasSameKeys(store, range, clientIndex, now.revision));
+            } catch (RefusedException e) {
+                return false; // The client's index has been compacted.
+            }
         });
+    }
+
+    private static boolean hasSameKeys(KvStore store, KeyRange range, long oneRevision, long otherRevision) {
+        RangeRequest.Builder keys =
+                ConsulKvSnapshot.rangeRequest(range).toBuilder().setKeysOnly(true);
+        RangeCursor one = new RangeCursor(store, keys, oneRevision);
+        RangeCursor other = new RangeCursor(store, keys, otherRevision);
+        long bytes = 0;
+        for (KeyValue key = one.next(); key != null; key = one.next()) {
+            bytes += key.getSerializedSize();
+            if (bytes > MAX_COMPARED_BYTES || !key.equals(other.next())) {
+                return false;
+            }
+        }
+        return other.next() == null;
     }
 }

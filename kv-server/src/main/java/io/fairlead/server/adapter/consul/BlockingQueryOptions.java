@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record BlockingQueryOptions(long index, Duration timeout, Freshness freshness) {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
-    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(ConsulLimits.WAIT.max());
     private static final int JITTER_DIVISOR = 16;
 
     static BlockingQueryOptions of(RequestFields query) {
@@ -44,7 +44,7 @@ record BlockingQueryOptions(long index, Duration timeout, Freshness freshness) {
                 ? DEFAULT_WAIT
                 : Durations.parse(text.get()).orElseThrow(() -> new WebException(400, "Invalid wait time"));
         Duration wait = requested.isZero() || requested.isNegative() ? DEFAULT_WAIT : requested;
-        wait = wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
+        wait = ConsulLimits.WAIT.isExceededBy(wait.toSeconds()) ? MAX_WAIT : wait;
         return wait.plusNanos(ThreadLocalRandom.current().nextLong(wait.toNanos() / JITTER_DIVISOR + 1));
     }
 }

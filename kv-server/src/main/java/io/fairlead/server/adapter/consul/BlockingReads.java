@@ -1,16 +1,15 @@
 package io.fairlead.server.adapter.consul;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Length;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Reads keys and sessions for {@link BlockingQueries}.
@@ -24,25 +23,31 @@ record BlockingReads(Replica replica, KvLayout layout, BlockingQueries blockingQ
     /**
      * Responds to a request, after waiting for a change if it specifies an index.
      *
-     * @param ranges the ranges that {@code view} reads
-     * @param watched the ranges in which the content can change
+     *  @param watched the ranges in which the content can change
+     * @param view reads the store at the revision of an empty snapshot
      */
     CompletionStage<WebResponse> respond(
             WebRequest request,
             Need need,
-            Collection<RangeRequest> ranges,
             List<KeyRange> watched,
-            Function<ConsulKvSnapshot, IndexedResponse> view) {
+            BiFunction<KvStore, ConsulKvSnapshot, IndexedResponse> view) {
         return blockingQueries.respond(
                 request,
                 watched,
-                freshness -> replica.read(request.caller(), need, freshness, Length.LONG, store -> {
-                    ConsulKvSnapshot snapshot = ConsulKvSnapshot.read(store, layout, ranges);
-                    IndexedResponse found = view.apply(snapshot);
-                    // A restore counts as a change of everything, so that indexes keep rising.
-                    long index = Math.max(found.index(), snapshot.restoredRevision());
-                    return new BlockingQueries.Result(
-                            found::response, index, snapshot.revision(), snapshot.restoredRevision());
-                }));
+                freshness -> replica.read(
+                        request.caller(),
+                        need,
+                        freshness,
+                        Length.LONG,
+                        store -> ConsulKvSnapshot.atNewest(store, layout, snapshot -> {
+                            IndexedResponse found = view.apply(store, snapshot);
+                            // A restore counts as a change of everything, so that indexes keep rising.
+                            long index = Math.max(found.index(), snapshot.restoredRevision());
+                            return new BlockingQueries.Result(
+                                    found.response()::toFuture,
+                                    index,
+                                    snapshot.revision(),
+                                    snapshot.restoredRevision());
+                        })));
     }
 }

@@ -6,6 +6,8 @@ import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.HealthCheck;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,11 @@ record CheckDefinition(
                 status.equals("passing"));
     }
 
+    /** Whether a stored definition can be used. */
+    boolean hasAllFields() {
+        return Stream.of(id, name, notes, kind, target).allMatch(Objects::nonNull);
+    }
+
     private static String orDefault(String one, String other) {
         return one.isEmpty() ? other : one;
     }
@@ -87,7 +94,8 @@ record CheckDefinition(
     }
 
     /** Converts this to a registry health check, which probes the instance's own address; null for a TTL check. */
-    @Nullable HealthCheck toHealthCheck() {
+    @Nullable
+    HealthCheck toHealthCheck() {
         if (kind.equals(TTL)) {
             return null;
         }

@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.consul;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -67,9 +66,9 @@ final class ConsulCatalogJson {
         ObjectNode json = object();
         json.put("ID", instance.id());
         json.put("Service", instance.service());
-        json.set("Tags", tags(instance));
+        json.set("Tags", tags(registered));
         json.put("Address", instance.host());
-        json.set("TaggedAddresses", taggedAddresses(instance));
+        json.set("TaggedAddresses", ConsulMetadata.taggedAddresses(registered));
         json.set("Meta", Json.MAPPER.valueToTree(instance.metadata()));
         json.put("Port", instance.primaryPort());
         json.set("Weights", weights(instance));
@@ -77,17 +76,8 @@ final class ConsulCatalogJson {
         return withIndexes(json, registered);
     }
 
-    private static JsonNode tags(Instance instance) {
-        return Json.MAPPER.valueToTree(ConsulMetadata.tags(instance));
-    }
-
-    private static JsonNode taggedAddresses(Instance instance) {
-        String stored = instance.extras().getOrDefault(ConsulMetadata.ADDRESSES, "{}");
-        try {
-            return Json.MAPPER.readTree(stored);
-        } catch (JsonProcessingException e) {
-            return object();
-        }
+    private static JsonNode tags(RegisteredInstance registered) {
+        return Json.MAPPER.valueToTree(ConsulMetadata.tags(registered));
     }
 
     private static ObjectNode weights(Instance instance) {
@@ -110,10 +100,10 @@ final class ConsulCatalogJson {
         json.put("ServiceName", instance.service());
         json.put("ServiceAddress", instance.host());
         json.put("ServicePort", instance.primaryPort());
-        json.set("ServiceTags", tags(instance));
+        json.set("ServiceTags", tags(registered));
         json.set("ServiceMeta", Json.MAPPER.valueToTree(instance.metadata()));
         json.set("ServiceWeights", weights(instance));
-        json.set("ServiceTaggedAddresses", taggedAddresses(instance));
+        json.set("ServiceTaggedAddresses", ConsulMetadata.taggedAddresses(registered));
         json.put("ServiceEnableTagOverride", instance.extras().containsKey(ConsulMetadata.TAG_OVERRIDE));
         return withIndexes(json, registered);
     }
@@ -122,22 +112,25 @@ final class ConsulCatalogJson {
 
     /** The status of the TTL check: the last one reported, or critical if the TTL has expired. */
     static String ttlCheckStatus(Instance instance) {
-        return instance.isHeartbeatOverdue()
-                ? CRITICAL
-                : instance.extras().getOrDefault(ConsulMetadata.TTL_STATUS, PASSING);
+        String reported = instance.extras().getOrDefault(ConsulMetadata.TTL_STATUS, PASSING);
+        boolean isUp = reported.equals(PASSING) || reported.equals("warning");
+        return isUp && !instance.isHeartbeatOverdue() ? reported : CRITICAL;
     }
 
     /** The checks of an instance and its node, from which clients derive its health. */
     static ArrayNode checks(RegisteredInstance registered) {
         Instance instance = registered.instance();
         ArrayNode checks = array();
-        checks.add(check(registered, "serfHealth", "Serf Health Status", PASSING, "", "Agent alive and reachable", ""));
-        List<CheckDefinition> definitions = ConsulMetadata.checks(instance);
+        JsonNode tags = tags(registered);
+        checks.add(check(
+                registered, tags, "serfHealth", "Serf Health Status", PASSING, "", "Agent alive and reachable", ""));
+        List<CheckDefinition> definitions = ConsulMetadata.checks(registered);
         for (CheckDefinition check : definitions) {
             boolean isTtlCheck = check.kind().equals(CheckDefinition.TTL);
             String status = isTtlCheck ? ttlCheckStatus(instance) : instance.healthy() ? PASSING : CRITICAL;
             ObjectNode json = check(
                     registered,
+                    tags,
                     check.id(),
                     check.name(),
                     status,
@@ -157,6 +150,7 @@ final class ConsulCatalogJson {
             String why = instance.change().why();
             checks.add(check(
                     registered,
+                    tags,
                     ServiceIdIndex.defaultCheckId(instance.id(), 1, 1),
                     "Service status",
                     CRITICAL,
@@ -167,6 +161,7 @@ final class ConsulCatalogJson {
         if (isDrained || (instance.override() != null && instance.override() != InstanceStatus.UP)) {
             checks.add(check(
                     registered,
+                    tags,
                     "_service_maintenance:" + instance.id(),
                     "Service Maintenance Mode",
                     CRITICAL,
@@ -192,6 +187,7 @@ final class ConsulCatalogJson {
 
     private static ObjectNode check(
             RegisteredInstance registered,
+            JsonNode tags,
             String id,
             String name,
             String status,
@@ -209,7 +205,7 @@ final class ConsulCatalogJson {
         json.put("Output", output);
         json.put("ServiceID", isNodeCheck ? "" : instance.id());
         json.put("ServiceName", isNodeCheck ? "" : instance.service());
-        json.set("ServiceTags", isNodeCheck ? array() : tags(instance));
+        json.set("ServiceTags", isNodeCheck ? array() : tags);
         json.put("Type", type);
         json.putObject("Definition"); // without it, Go's client crashes
         return withIndexes(json, registered);

@@ -2,34 +2,39 @@ package io.fairlead.server.adapter.consul;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.server.adapter.consul.CatalogResponseCache.Document;
+import io.fairlead.server.adapter.consul.JsonStream.Part;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
-import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
-import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
+import java.io.IOException;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the read endpoints for the catalog, health and agent services. All support blocking queries, and identical
@@ -40,21 +45,14 @@ import java.util.stream.Stream;
 final class ConsulCatalogRoutes {
     private static final KeyRange ALL = InstanceKey.ofGroup(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP);
 
-    /** The query parameters that are part of the cache key, in addition to the path. */
-    private static final Set<String> CACHE_KEY_PARAMETERS = Set.of("tag", "passing", "filter", "format");
-
-    private static final int MAX_CACHED_RESPONSES = 1000;
-
     private final Registry registry;
     private final BlockingQueries blockingQueries;
-    private volatile CachedResponses cache = new CachedResponses(-1, new ConcurrentHashMap<>());
+    private final CatalogResponseCache cache;
 
-    /** The cached responses of one revision, by cache key. */
-    private record CachedResponses(long revision, Map<String, WebResponse> responses) {}
-
-    ConsulCatalogRoutes(Registry registry, BlockingQueries blockingQueries) {
+    ConsulCatalogRoutes(Registry registry, BlockingQueries blockingQueries, CatalogResponseCache cache) {
         this.registry = registry;
         this.blockingQueries = blockingQueries;
+        this.cache = cache;
     }
 
     void addTo(WebRoutes routes) {
@@ -70,8 +68,8 @@ final class ConsulCatalogRoutes {
                 .add(
                         "GET",
                         root + "/catalog/datacenters",
-                        catalogHandler((request, any) ->
-                                ConsulResponses.json(ConsulCatalogJson.array().add(ConsulCatalogJson.DATACENTER))))
+                        catalogHandler((request, any) -> Document.of(
+                                ConsulResponses.json(ConsulCatalogJson.array().add(ConsulCatalogJson.DATACENTER)))))
                 .add("GET", root + "/health/service/{name}", serviceHandler(this::health))
                 .add(
                         "GET",
@@ -111,125 +109,153 @@ final class ConsulCatalogRoutes {
     }
 
     private interface CatalogRenderer {
-        WebResponse render(WebRequest request, RegistrySnapshot directory);
+        Document render(WebRequest request, RegistrySnapshot directory);
     }
 
     private interface ServiceRenderer {
-        WebResponse render(WebRequest request, Stream<RegisteredInstance> instances);
+        Document render(WebRequest request, Stream<RegisteredInstance> instances);
     }
 
     private WebHandler catalogHandler(CatalogRenderer renderer) {
-        return ConsulResponses.withErrorMapping(
-                request -> respond(request, ALL, directory -> renderer.render(request, directory)));
+        return ConsulResponses.withErrorMapping(request -> blockingQueries.respond(
+                request,
+                List.of(ALL),
+                freshness -> read(request, ALL, freshness, RegistrySnapshot::instances, renderer)));
     }
 
     private WebHandler serviceHandler(ServiceRenderer renderer) {
         return ConsulResponses.withErrorMapping(request -> {
             String name = request.parameter("name");
             KeyRange range = InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name);
-            return respond(request, range, directory -> {
-                Service service = directory.find(ServiceKey.of(name));
-                return renderer.render(request, service == null ? Stream.empty() : service.instances().stream());
-            });
+            Function<RegistrySnapshot, Stream<RegisteredInstance>> scope =
+                    directory -> directory.instances(ServiceKey.of(name)).stream();
+            return blockingQueries.respond(
+                    request,
+                    List.of(range),
+                    freshness -> read(
+                            request,
+                            range,
+                            freshness,
+                            scope,
+                            (same, directory) -> renderer.render(request, scope.apply(directory))));
         });
     }
 
-    /** Responds with the current state, after waiting for a change if the client's index is up to date. */
-    private CompletionStage<WebResponse> respond(
-            WebRequest request, KeyRange range, Function<RegistrySnapshot, WebResponse> renderer) {
-        return blockingQueries.respond(request, List.of(range), freshness -> read(request, range, freshness, renderer));
-    }
-
     private CompletionStage<BlockingQueries.Result> read(
-            WebRequest request, KeyRange range, Freshness freshness, Function<RegistrySnapshot, WebResponse> renderer) {
-        return registry.currentSnapshot(request.caller(), range, freshness)
-                .thenApply(now -> new BlockingQueries.Result(
-                        () -> cachedResponse(request, now.snapshot(), renderer),
-                        now.snapshot().revision(),
-                        now.storeRevision(),
-                        0));
+            WebRequest request,
+            KeyRange range,
+            Freshness freshness,
+            Function<RegistrySnapshot, Stream<RegisteredInstance>> scope,
+            CatalogRenderer renderer) {
+        return registry.currentSnapshot(request.caller(), range, freshness).thenApply(now -> {
+            RegistrySnapshot directory = now.snapshot();
+            return new BlockingQueries.Result(
+                    () -> cache.get(
+                            request,
+                            directory.revision(),
+                            () -> scope.apply(directory),
+                            () -> renderer.render(request, directory)),
+                    directory.revision(),
+                    now.storeRevision(),
+                    0);
+        });
     }
 
-    private WebResponse cachedResponse(
-            WebRequest request, RegistrySnapshot directory, Function<RegistrySnapshot, WebResponse> renderer) {
-        CachedResponses known = cache;
-        if (known.revision != directory.revision()) {
-            known = new CachedResponses(directory.revision(), new ConcurrentHashMap<>());
-            cache = known;
-        }
-        if (known.responses.size() >= MAX_CACHED_RESPONSES) {
-            return renderer.apply(directory);
-        }
-        StringBuilder cacheKey = new StringBuilder(request.path());
-        request.query().all().stream()
-                .filter(field -> CACHE_KEY_PARAMETERS.contains(field.getKey()))
-                .forEach(field ->
-                        cacheKey.append('\n').append(field.getKey()).append('=').append(field.getValue()));
-        return known.responses.computeIfAbsent(cacheKey.toString(), any -> renderer.apply(directory));
-    }
-
+    /** Ordered by service and id. */
     private static Stream<RegisteredInstance> visibleInstances(RegistrySnapshot directory) {
-        return directory
-                .instances()
-                .filter(ServiceIdIndex::isVisible)
-                .sorted((one, other) -> one.instance()
-                        .key()
-                        .toString()
-                        .compareTo(other.instance().key().toString()));
+        return directory.services().stream()
+                .flatMap(service -> service.instances().stream())
+                .filter(ServiceIdIndex::isVisible);
     }
 
     // ------------------------------------------------------------------------------------------------ the catalog
 
-    private WebResponse serviceNames(WebRequest request, RegistrySnapshot directory) {
-        Map<String, TreeMap<String, Boolean>> names = new TreeMap<>();
+    private Document serviceNames(WebRequest request, RegistrySnapshot directory) {
         FilterExpression filter = FilterExpression.of(request.query());
         boolean wantsAll = request.query().find("filter").isEmpty();
-        if (wantsAll) {
-            names.put("consul", new TreeMap<>());
+        TagsByName names = new TagsByName();
+        Stream<Part> services = JsonStream.parts(visibleInstances(directory), (json, registered) -> {
+            if (wantsAll || filter.matches(ConsulCatalogJson.catalogEntry(registered))) {
+                names.add(json, registered);
+            }
+        });
+        return Document.of(JsonStream.between(JsonGenerator::writeStartObject, services, json -> {
+            names.flush(json);
+            if (wantsAll && !names.hasConsul) {
+                json.writeArrayFieldStart("consul");
+                json.writeEndArray();
+            }
+            json.writeEndObject();
+        }));
+    }
+
+    /** Collects the tags of one service at a time. Its instances may spell its name in different cases. */
+    private static final class TagsByName {
+        private final Map<String, Set<String>> tags = new TreeMap<>();
+        private @Nullable ServiceKey service;
+        private long bytes;
+        private boolean hasConsul;
+
+        void add(JsonGenerator json, RegisteredInstance registered) throws IOException {
+            ServiceKey key = ServiceKey.of(registered.instance().key());
+            if (!key.equals(service)) {
+                flush(json);
+                service = key;
+            }
+            Set<String> known = tags.computeIfAbsent(registered.instance().service(), any -> new TreeSet<>());
+            for (String tag : ConsulMetadata.tags(registered)) {
+                if (bytes <= ConsulLimits.LISTED_TAGS.max() && known.add(tag)) {
+                    bytes += 64 + tag.length();
+                }
+            }
         }
-        visibleInstances(directory)
-                .filter(registered -> wantsAll || filter.matches(ConsulCatalogJson.catalogEntry(registered)))
-                .forEach(registered -> {
-                    TreeMap<String, Boolean> tags =
-                            names.computeIfAbsent(registered.instance().service(), any -> new TreeMap<>());
-                    ConsulMetadata.tags(registered.instance()).forEach(tag -> tags.put(tag, true));
-                });
-        ObjectNode json = Json.MAPPER.createObjectNode();
-        names.forEach((name, tags) -> json.set(name, Json.MAPPER.valueToTree(tags.keySet())));
-        return ConsulResponses.json(json);
+
+        void flush(JsonGenerator json) throws IOException {
+            for (Map.Entry<String, Set<String>> name : tags.entrySet()) {
+                json.writeObjectField(name.getKey(), name.getValue());
+            }
+            if (bytes > ConsulLimits.LISTED_TAGS.max()) {
+                ConsulLimits.LISTED_TAGS.count();
+            }
+            hasConsul |= tags.containsKey("consul");
+            tags.clear();
+            bytes = 0;
+        }
     }
 
-    private WebResponse list(
+    private Document list(
             WebRequest request, Stream<RegisteredInstance> instances, Function<RegisteredInstance, ObjectNode> view) {
-        FilterExpression filter = FilterExpression.of(request.query());
-        ArrayNode json = ConsulCatalogJson.array();
-        instances
-                .filter(registered -> hasTags(request, registered))
-                .map(view)
-                .filter(filter::matches)
-                .forEach(json::add);
-        return ConsulResponses.json(json);
+        return list(request, instances, view, any -> true);
     }
 
-    private static boolean hasTags(WebRequest request, RegisteredInstance registered) {
-        List<String> wanted = request.query().all().stream()
+    private Document list(
+            WebRequest request,
+            Stream<RegisteredInstance> instances,
+            Function<RegisteredInstance, ObjectNode> view,
+            Predicate<JsonNode> isWanted) {
+        FilterExpression filter = FilterExpression.of(request.query());
+        Set<String> tags = request.query().all().stream()
                 .filter(field ->
                         field.getKey().equals("tag") && !field.getValue().isEmpty())
                 .map(Map.Entry::getValue)
-                .toList();
-        return wanted.isEmpty() || ConsulMetadata.tags(registered.instance()).containsAll(wanted);
+                .collect(Collectors.toSet());
+        return Document.of(JsonStream.array(instances, (json, registered) -> {
+            if (tags.isEmpty() || new HashSet<>(ConsulMetadata.tags(registered)).containsAll(tags)) {
+                ObjectNode entry = view.apply(registered);
+                if (isWanted.test(entry) && filter.matches(entry)) {
+                    json.writeTree(entry);
+                }
+            }
+        }));
     }
 
-    private static Map<String, RegisteredInstance> firstInstanceByNode(RegistrySnapshot directory) {
-        Map<String, RegisteredInstance> nodes = new LinkedHashMap<>();
-        visibleInstances(directory)
-                .forEach(
-                        registered -> nodes.putIfAbsent(ConsulCatalogJson.nodeName(registered.instance()), registered));
-        return nodes;
-    }
-
-    private WebResponse nodes(WebRequest request, RegistrySnapshot directory) {
-        return list(request, firstInstanceByNode(directory).values().stream(), ConsulCatalogJson::nodeJson);
+    private Document nodes(WebRequest request, RegistrySnapshot directory) {
+        Set<String> seen = new HashSet<>();
+        return list(
+                request,
+                visibleInstances(directory)
+                        .filter(registered -> seen.add(ConsulCatalogJson.nodeName(registered.instance()))),
+                ConsulCatalogJson::nodeJson);
     }
 
     private static Stream<RegisteredInstance> instancesOnNode(WebRequest request, RegistrySnapshot directory) {
@@ -238,49 +264,48 @@ final class ConsulCatalogRoutes {
                         ConsulCatalogJson.nodeName(registered.instance()).equals(request.parameter("name")));
     }
 
-    private WebResponse node(WebRequest request, RegistrySnapshot directory) {
-        return nodeResponse(request, directory, found -> {
-            ObjectNode services = Json.MAPPER.createObjectNode();
-            found.forEach(
-                    registered -> services.set(registered.instance().id(), ConsulCatalogJson.service(registered)));
-            return services;
-        });
+    private Document node(WebRequest request, RegistrySnapshot directory) {
+        Set<String> seen = new HashSet<>();
+        return nodeDocument(
+                request, directory, JsonStream.object(instancesOnNode(request, directory), (json, registered) -> {
+                    if (seen.add(registered.instance().id())) {
+                        json.writeObjectField(registered.instance().id(), ConsulCatalogJson.service(registered));
+                    }
+                }));
     }
 
-    private WebResponse nodeServices(WebRequest request, RegistrySnapshot directory) {
-        return nodeResponse(request, directory, found -> {
-            ArrayNode services = ConsulCatalogJson.array();
-            found.forEach(registered -> services.add(ConsulCatalogJson.service(registered)));
-            return services;
-        });
+    private Document nodeServices(WebRequest request, RegistrySnapshot directory) {
+        return nodeDocument(
+                request,
+                directory,
+                JsonStream.array(
+                        instancesOnNode(request, directory),
+                        (json, registered) -> json.writeTree(ConsulCatalogJson.service(registered))));
     }
 
-    private static WebResponse nodeResponse(
-            WebRequest request, RegistrySnapshot directory, Function<List<RegisteredInstance>, JsonNode> services) {
-        List<RegisteredInstance> found = instancesOnNode(request, directory).toList();
-        if (found.isEmpty()) {
-            return WebResponse.json(200, "null");
+    private static Document nodeDocument(WebRequest request, RegistrySnapshot directory, Stream<Part> services) {
+        Optional<RegisteredInstance> first = instancesOnNode(request, directory).findFirst();
+        if (first.isEmpty()) {
+            return Document.of(WebResponse.json(200, "null"));
         }
-        ObjectNode json = Json.MAPPER.createObjectNode();
-        json.set("Node", ConsulCatalogJson.nodeJson(found.get(0)));
-        json.set("Services", services.apply(found));
-        return ConsulResponses.json(json);
+        Part start = json -> {
+            json.writeStartObject();
+            json.writeObjectField("Node", ConsulCatalogJson.nodeJson(first.get()));
+            json.writeFieldName("Services");
+        };
+        return Document.of(JsonStream.between(start, services, JsonGenerator::writeEndObject));
     }
 
     // ------------------------------------------------------------------------------------------------ health
 
-    private WebResponse health(WebRequest request, Stream<RegisteredInstance> instances) {
+    private Document health(WebRequest request, Stream<RegisteredInstance> instances) {
         boolean onlyPassing = onlyPassing(request);
-        FilterExpression filter = FilterExpression.of(request.query());
-        ArrayNode json = ConsulCatalogJson.array();
-        instances
-                .filter(registered -> hasTags(request, registered))
-                .map(ConsulCatalogJson::healthEntry)
-                .filter(entry -> !onlyPassing
-                        || ConsulCatalogJson.worstStatus(entry.path("Checks")).equals("passing"))
-                .filter(filter::matches)
-                .forEach(json::add);
-        return ConsulResponses.json(json);
+        return list(
+                request,
+                instances,
+                ConsulCatalogJson::healthEntry,
+                entry -> !onlyPassing
+                        || ConsulCatalogJson.worstStatus(entry.path("Checks")).equals("passing"));
     }
 
     private static boolean onlyPassing(WebRequest request) {
@@ -294,68 +319,68 @@ final class ConsulCatalogRoutes {
         return !passing.matches("(?i)0|f|false");
     }
 
-    private WebResponse checks(WebRequest request, Stream<RegisteredInstance> instances, String state) {
+    private Document checks(WebRequest request, Stream<RegisteredInstance> instances, String state) {
         FilterExpression filter = FilterExpression.of(request.query());
-        ArrayNode json = ConsulCatalogJson.array();
         boolean includesNodeChecks = !request.path().contains("/health/checks/");
-        Set<String> seen = new HashSet<>();
-        instances.forEach(registered -> {
+        Set<String> seenNodes = new HashSet<>();
+        return Document.of(JsonStream.array(instances, (json, registered) -> {
             for (JsonNode check : ConsulCatalogJson.checks(registered)) {
-                String name = check.path("CheckID").asText() + " "
-                        + check.path("Node").asText();
                 boolean isNodeCheck = check.path("ServiceID").asText().isEmpty();
                 boolean isWanted =
                         state.equals("any") || check.path("Status").asText().equals(state);
                 if (isWanted
                         && filter.matches(check)
-                        && (!isNodeCheck || (includesNodeChecks && !seen.contains(name)))) {
-                    seen.add(name);
-                    json.add(check);
+                        && (!isNodeCheck
+                                || (includesNodeChecks
+                                        && seenNodes.add(check.path("Node").asText())))) {
+                    json.writeTree(check);
                 }
             }
-        });
-        return ConsulResponses.json(json);
+        }));
     }
 
     /** Aggregates the health of the instances into one status, with an HTTP status code for monitoring tools. */
-    private WebResponse aggregatedHealth(WebRequest request, Stream<RegisteredInstance> instances) {
+    private Document aggregatedHealth(WebRequest request, Stream<RegisteredInstance> instances) {
         List<RegisteredInstance> found = instances.toList();
         if (found.isEmpty()) {
-            return WebResponse.text(404, "critical");
+            return Document.of(WebResponse.text(404, "critical"));
         }
-        ArrayNode all = ConsulCatalogJson.array();
-        ArrayNode entries = ConsulCatalogJson.array();
-        for (RegisteredInstance registered : found) {
-            ArrayNode checks = ConsulCatalogJson.checks(registered);
-            all.addAll(checks);
-            ObjectNode entry = Json.MAPPER.createObjectNode();
-            entry.put("AggregatedStatus", ConsulCatalogJson.worstStatus(checks));
-            entry.set("Service", ConsulCatalogJson.service(registered));
-            entry.set("Checks", checks);
-            entries.add(entry);
-        }
-        String worst = ConsulCatalogJson.worstStatus(all);
+        Set<String> statuses = found.stream()
+                .map(registered -> ConsulCatalogJson.worstStatus(ConsulCatalogJson.checks(registered)))
+                .collect(Collectors.toSet());
+        String worst = Stream.of("critical", "warning")
+                .filter(statuses::contains)
+                .findFirst()
+                .orElse("passing");
         int status = worst.equals("passing") ? 200 : worst.equals("warning") ? 429 : 503;
         if ("text".equals(request.query().get("format"))) {
-            return WebResponse.text(status, worst);
+            return Document.of(WebResponse.text(status, worst));
         }
+        JsonStream.ItemWriter<RegisteredInstance> entry = (json, registered) -> {
+            ArrayNode checks = ConsulCatalogJson.checks(registered);
+            json.writeStartObject();
+            json.writeStringField("AggregatedStatus", ConsulCatalogJson.worstStatus(checks));
+            json.writeObjectField("Service", ConsulCatalogJson.service(registered));
+            json.writeObjectField("Checks", checks);
+            json.writeEndObject();
+        };
         boolean isOne = request.path().contains("/service/id/");
-        WebResponse json = ConsulResponses.json(isOne ? entries.get(0) : entries);
-        return WebResponse.of(status, WebResponse.JSON, json.content());
+        return Document.of(
+                status,
+                isOne ? JsonStream.parts(found.stream().limit(1), entry) : JsonStream.array(found.stream(), entry));
     }
 
     // ------------------------------------------------------------------------------------------------ the agent's own
 
-    private WebResponse agentServices(WebRequest request, RegistrySnapshot directory) {
+    private Document agentServices(WebRequest request, RegistrySnapshot directory) {
         FilterExpression filter = FilterExpression.of(request.query());
-        ObjectNode json = Json.MAPPER.createObjectNode();
-        visibleInstances(directory).forEach(registered -> {
+        Set<String> seen = new HashSet<>();
+        return Document.of(JsonStream.object(visibleInstances(directory), (json, registered) -> {
             ObjectNode service = agentServiceJson(registered);
-            if (filter.matches(service)) {
-                json.set(registered.instance().id(), service);
+            if (filter.matches(service) && seen.add(registered.instance().id())) {
+                json.writeObjectField(registered.instance().id(), service);
             }
-        });
-        return ConsulResponses.json(json);
+        }));
     }
 
     private static ObjectNode agentServiceJson(RegisteredInstance registered) {
@@ -376,7 +401,12 @@ final class ConsulCatalogRoutes {
         return blockingQueries.respondWhen(
                 request,
                 List.of(ALL),
-                freshness -> read(request, ALL, freshness, directory -> agentService(request, directory)),
+                freshness -> read(
+                        request,
+                        ALL,
+                        freshness,
+                        RegistrySnapshot::instances,
+                        (same, directory) -> Document.of(agentService(request, directory))),
                 response -> !knownHash.equals(response.headers().get("X-Consul-ContentHash")));
     }
 
@@ -395,16 +425,16 @@ final class ConsulCatalogRoutes {
                 .orElseGet(() -> WebResponse.text(404, "unknown service ID: " + id));
     }
 
-    private WebResponse agentChecks(WebRequest request, RegistrySnapshot directory) {
+    private Document agentChecks(WebRequest request, RegistrySnapshot directory) {
         FilterExpression filter = FilterExpression.of(request.query());
-        ObjectNode json = Json.MAPPER.createObjectNode();
-        visibleInstances(directory).forEach(registered -> {
+        Set<String> seen = new HashSet<>();
+        return Document.of(JsonStream.object(visibleInstances(directory), (json, registered) -> {
             for (JsonNode check : ConsulCatalogJson.checks(registered)) {
-                if (!check.path("ServiceID").asText().isEmpty() && filter.matches(check)) {
-                    json.set(check.path("CheckID").asText(), check);
+                String id = check.path("CheckID").asText();
+                if (!check.path("ServiceID").asText().isEmpty() && filter.matches(check) && seen.add(id)) {
+                    json.writeObjectField(id, check);
                 }
             }
-        });
-        return ConsulResponses.json(json);
+        }));
     }
 }

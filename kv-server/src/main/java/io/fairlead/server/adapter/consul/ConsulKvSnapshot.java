@@ -1,17 +1,15 @@
 package io.fairlead.server.adapter.consul;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
-import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
-import io.fairlead.kv.proto.RangeResponse;
-import io.fairlead.kv.proto.ResponseHeader;
-import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.MalformedRecords;
+import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.RefusedException;
+import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,6 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of stored records, all from one revision, and the Consul keys and sessions that they make up. Immutable. */
@@ -53,32 +54,37 @@ final class ConsulKvSnapshot {
         found.forEach(record -> records.put(record.getKey().toStringUtf8(), record));
     }
 
-    /** Reads ranges at the store's newest revision. */
-    static ConsulKvSnapshot read(KvStore store, KvLayout layout, Collection<RangeRequest> ranges) {
+    /** Passes an empty snapshot of the store's newest revision to {@code read}, which reads at that revision. */
+    static <T> T atNewest(KvStore store, KvLayout layout, Function<ConsulKvSnapshot, T> read) {
         while (true) {
             long revision = store.currentRevision();
-            Optional<List<KeyValue>> found = readAt(store, ranges, revision);
-            // Empty only if a newer revision was written and compacted during the read.
-            if (found.isPresent()) {
-                return new ConsulKvSnapshot(layout, revision, store.restoredRevision(), found.get());
+            try {
+                return read.apply(new ConsulKvSnapshot(layout, revision, store.restoredRevision(), List.of()));
+            } catch (RefusedException e) {
+                // Repeated only if a newer revision was written and compacted during the read.
+                if (e.reason() != KvError.COMPACTED) {
+                    throw e;
+                }
             }
         }
     }
 
-    /** Reads ranges at a revision; empty if that was compacted. */
-    static Optional<List<KeyValue>> readAt(KvStore store, Collection<RangeRequest> ranges, long revision) {
+    /** Returns a snapshot of ranges at this revision. {@code admit} sees each record, and throws to end the read. */
+    ConsulKvSnapshot read(KvStore store, Collection<RangeRequest> ranges, Consumer<KeyValue> admit) {
         List<KeyValue> found = new ArrayList<>();
         for (RangeRequest range : ranges) {
-            KvResult result =
-                    store.range(range.toBuilder().setRevision(revision).build());
-            if (result.isError() && result.error() == KvError.COMPACTED) {
-                return Optional.empty();
+            RangeCursor cursor = new RangeCursor(store, range.toBuilder(), revision);
+            for (KeyValue record = cursor.next(); record != null; record = cursor.next()) {
+                admit.accept(record);
+                found.add(record);
             }
-            found.addAll(RefusedException.throwIfError(result)
-                    .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser())
-                    .getKvsList());
         }
-        return Optional.of(found);
+        return withRecords(found, revision);
+    }
+
+    /** Returns a snapshot of one session at this revision. */
+    ConsulKvSnapshot readSession(KvStore store, String id) {
+        return read(store, List.of(StoreOps.key(KvLayout.SESSIONS + id).build()), any -> {});
     }
 
     /** Returns a snapshot of the same ranges, as a later transaction read them. */
@@ -88,21 +94,26 @@ final class ConsulKvSnapshot {
 
     /** The ranges that must be read to evaluate the operations. */
     static Set<RangeRequest> requiredRanges(KvLayout layout, List<KvOperation> operations) {
+        // These come first, so that a record that another operation reads with its value replaces them.
+        Set<RangeRequest> requests = new LinkedHashSet<>();
         List<KeyRange> ranges = new ArrayList<>();
         for (KvOperation operation : operations) {
-            // A tree is deleted without reading its values.
-            boolean onlyLocks = operation.deletesTree();
-            if (!onlyLocks) {
-                ranges.addAll(layout.valueRanges(operation.key(), operation.isTreeOperation()));
+            if (operation.deletesTree()) {
+                for (String kind : List.of(KvLayout.LOCK_HOLDER, KvLayout.LOCK_DELAY)) {
+                    requests.add(StoreOps.prefix(kind + operation.key())
+                            .setKeysOnly(true)
+                            .build());
+                }
+                continue;
             }
-            for (String kind : onlyLocks ? List.of(KvLayout.LOCK_HOLDER, KvLayout.LOCK_DELAY) : KvLayout.COMPANIONS) {
+            ranges.addAll(layout.valueRanges(operation.key(), operation.isTreeOperation()));
+            for (String kind : KvLayout.COMPANIONS) {
                 ranges.add(KvLayout.companionRange(kind, operation.key(), operation.isTreeOperation()));
             }
             if (operation.verb().equals("lock")) {
                 ranges.add(KvLayout.single(KvLayout.SESSIONS + operation.session()));
             }
         }
-        Set<RangeRequest> requests = new LinkedHashSet<>();
         ranges.forEach(range -> requests.add(rangeRequest(range)));
         return requests;
     }
@@ -122,15 +133,13 @@ final class ConsulKvSnapshot {
         return record == null ? 0 : record.getModRevision();
     }
 
-    /** The Consul keys that have a record of this kind, with its value. */
-    Map<String, String> companions(String kind) {
-        Map<String, String> found = new LinkedHashMap<>();
-        records.forEach((name, record) -> {
-            if (name.startsWith(kind)) {
-                found.put(name.substring(kind.length()), record.getValue().toStringUtf8());
-            }
-        });
-        return found;
+    /** The Consul keys with a prefix that have a record of this kind. */
+    Set<String> keysWith(String kind, String prefix) {
+        String start = kind + prefix;
+        return records.keySet().stream()
+                .filter(name -> name.startsWith(start))
+                .map(name -> name.substring(kind.length()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** New copies of all keys that have a value or a companion record, by name. */
@@ -173,29 +182,18 @@ final class ConsulKvSnapshot {
         return state;
     }
 
-    @Nullable ConsulSession session(String id) {
+    @Nullable
+    ConsulSession session(String id) {
         KeyValue record = records.get(KvLayout.SESSIONS + id);
         return record == null ? null : ConsulSession.parse(record);
     }
 
-    List<ConsulSession> sessions() {
-        List<ConsulSession> sessions = new ArrayList<>();
-        for (String id : companions(KvLayout.SESSIONS).keySet()) {
-            Optional.ofNullable(session(id)).ifPresent(sessions::add);
-        }
-        return sessions;
-    }
-
     private <T> Optional<T> parse(String name, Class<T> type) {
-        KeyValue record = records.get(name);
-        try {
-            return record == null
-                    ? Optional.empty()
-                    : Optional.ofNullable(
-                            Json.MAPPER.readValue(record.getValue().toStringUtf8(), type));
-        } catch (JsonProcessingException e) {
-            return Optional.empty(); // An etcd client has written something else there.
-        }
+        return Optional.ofNullable(records.get(name))
+                .map(record -> MalformedRecords.parseOrSkip(
+                        "Consul flag or lock record",
+                        record,
+                        any -> ConsulMetadata.fromJson(record.getValue().toStringUtf8(), type)));
     }
 
     static RangeRequest rangeRequest(KeyRange range) {

@@ -8,7 +8,9 @@ final class ConsulLimits {
     static final LimitGroup GROUP = new LimitGroup("Consul API");
 
     static final Limit VALUE = GROUP.bytes("consul_value_bytes", "Size of a value", 512 << 10);
-    static final Limit KEY = GROUP.number("consul_key_length", "Length of a key that is written", 16_384, "characters");
+    static final Limit KEY = GROUP.number("consul_key_length", "Length of a key that is written", 32_768, "characters");
+    static final Limit SEPARATOR =
+            GROUP.number("consul_separator_length", "Length of a separator for `?keys`", 256, "characters");
     static final Limit OPERATIONS =
             GROUP.number("consul_txn_operations", "Number of operations in a transaction", 128, "");
     static final Limit READ = GROUP.variable(
@@ -28,6 +30,11 @@ final class ConsulLimits {
     static final Limit CHECKS = GROUP.number("consul_checks", "Number of all checks of a service", 9, "");
     static final Limit OUTPUT = GROUP.number(
             "consul_check_output_length", "Length of a check's output", 4096, "characters", "The rest is cut off.");
+    static final Limit LISTED_TAGS = GROUP.bytes(
+            "consul_listed_tags_bytes",
+            "Size of the distinct tags of one service in `/v1/catalog/services`, at 64 bytes per tag in addition to its length",
+            1 << 20,
+            "Further tags are left out of this list.");
     static final Limit FILTER_LENGTH = GROUP.number("consul_filter_length", "Length of a filter", 32_768, "characters");
     static final Limit FILTER_TOKENS = GROUP.number("consul_filter_tokens", "Number of tokens in a filter", 500, "");
     static final Limit FILTER_DEPTH = GROUP.number("consul_filter_depth", "Nesting in a filter", 100, "levels");

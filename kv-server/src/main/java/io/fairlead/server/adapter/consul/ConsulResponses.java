@@ -14,16 +14,21 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.Limit;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.ReplicaException;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds responses in Consul's format. Errors are plain text, and many clients match on their wording. */
 final class ConsulResponses {
+    private static final int MAX_ERROR_LENGTH = 2048;
     private static final Set<KvError> DENIALS =
             EnumSet.of(KvError.PERMISSION_DENIED, KvError.USER_EMPTY, KvError.INVALID_AUTH_TOKEN, KvError.AUTH_FAILED);
 
@@ -53,6 +58,11 @@ final class ConsulResponses {
         }
     }
 
+    /** A response that is streamed unless it is short. */
+    static WebResponse json(Stream<JsonStream.Part> parts) {
+        return WebResponse.of(200, WebResponse.JSON, new JsonStream(parts).toBody());
+    }
+
     static WebResponse ofBoolean(boolean value) {
         return WebResponse.json(200, Boolean.toString(value));
     }
@@ -77,10 +87,34 @@ final class ConsulResponses {
         };
     }
 
+    /** Like {@link #withErrorMapping}, but keeps the parsing of a large body off the event loop. */
+    static WebHandler withJsonBody(WebHandler handler) {
+        return withErrorMapping(request -> {
+            int bytes = request.body().plain().length;
+            return bytes <= MemoryBudget.SMALL_BYTES
+                    ? handler.handle(request)
+                    : WorkerPools.costly(bytes, () -> handler.handle(request)).thenCompose(response -> response);
+        });
+    }
+
+    /** Rejects a request with status 400, as Consul does, if a value is above a limit. */
+    static void check(Limit limit, long value) {
+        if (value > limit.max()) {
+            throw new WebException(400, limit.tooLarge(limit.maxText()).getMessage());
+        }
+    }
+
+    /** Many messages quote a part of the request, which may be long. */
+    private static WebResponse errorText(int status, @Nullable String message) {
+        String text = String.valueOf(message);
+        return WebResponse.text(
+                status, text.length() > MAX_ERROR_LENGTH ? text.substring(0, MAX_ERROR_LENGTH) + "..." : text);
+    }
+
     private static WebResponse errorResponse(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
         if (cause instanceof WebException known) {
-            return WebResponse.text(known.status(), String.valueOf(known.getMessage()));
+            return errorText(known.status(), known.getMessage());
         }
         if (cause instanceof AuthException denied) {
             return denied(denied.reason());
@@ -92,10 +126,10 @@ final class ConsulResponses {
             return WebResponse.text(500, "No cluster leader");
         }
         if (cause instanceof IllegalArgumentException invalid) {
-            return WebResponse.text(400, String.valueOf(invalid.getMessage()));
+            return errorText(400, invalid.getMessage());
         }
         WebResponse response = WebErrors.of(cause);
-        return WebResponse.text(response.status(), cause.getMessage() == null ? cause.toString() : cause.getMessage());
+        return errorText(response.status(), cause.getMessage() == null ? cause.toString() : cause.getMessage());
     }
 
     /** A token that is no longer valid gets status 401, so that authentication is retried with the password. */

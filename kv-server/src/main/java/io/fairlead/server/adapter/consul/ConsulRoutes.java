@@ -35,7 +35,7 @@ public final class ConsulRoutes {
         WebRoutes routes = table.with(ConsulResponses.POLICY);
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
         new AgentRoutes(registry, new ServiceIdIndex(registry)).addTo(routes);
-        new ConsulCatalogRoutes(registry, blockingQueries).addTo(routes);
+        new ConsulCatalogRoutes(registry, blockingQueries, new CatalogResponseCache(replica.memory())).addTo(routes);
         KvTxnExecutor keys = new KvTxnExecutor(replica, layout);
         new KvImportRoutes(keys).addTo(routes);
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);

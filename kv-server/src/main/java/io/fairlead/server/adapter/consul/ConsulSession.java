@@ -1,11 +1,13 @@
 package io.fairlead.server.adapter.consul;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.MalformedRecords;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,15 +42,24 @@ record ConsulSession(
 
     /** Parses a stored session; null if an etcd client has overwritten the record with something else. */
     static @Nullable ConsulSession parse(KeyValue record) {
+        return MalformedRecords.parseOrSkip("Consul session", record, ConsulSession::parseOrThrow);
+    }
+
+    private static ConsulSession parseOrThrow(KeyValue record) {
         String text = record.getValue().toStringUtf8();
         boolean isEnding = text.startsWith(ENDING);
-        try {
-            @Nullable ConsulSession stored =
-                    Json.MAPPER.readValue(text.substring(isEnding ? ENDING.length() : 0), ConsulSession.class);
-            return stored == null ? null : stored.with(record.getCreateRevision(), isEnding);
-        } catch (JsonProcessingException e) {
-            return null;
+        ConsulSession stored =
+                ConsulMetadata.fromJson(text.substring(isEnding ? ENDING.length() : 0), ConsulSession.class);
+        if (Stream.of(stored.id, stored.name, stored.node).anyMatch(Objects::isNull)
+                || !record.getKey().equals(KvLayout.bytes(stored.storeKey()))) {
+            throw new IllegalArgumentException("a field is missing, or the id is not that of the key");
         }
+        if (stored.ttlSeconds < 0
+                || stored.lockDelayMillis < 0
+                || stored.lockDelayMillis > ConsulLimits.LOCK_DELAY.max() * 1000) {
+            throw new IllegalArgumentException("the TTL or the lock delay is out of range");
+        }
+        return stored.with(record.getCreateRevision(), isEnding);
     }
 
     private ConsulSession with(long created, boolean ending) {

@@ -5,26 +5,32 @@ import static io.fairlead.server.replica.StoreOps.delete;
 import static io.fairlead.server.replica.StoreOps.exists;
 import static io.fairlead.server.replica.StoreOps.put;
 import static io.fairlead.server.replica.StoreOps.unchangedSince;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.KeyRange;
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
-import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 
 /**
@@ -46,8 +52,13 @@ final class ConsulSessionStore {
     /** A batch names each key up to 7 times, with up to 3 bytes per character. */
     private static final int BATCH_KEY_CHARS = 32 << 10;
 
+    /** The longest key whose lock fits into a request of the default size. */
+    private static final int MAX_LOCKED_KEY_BYTES = 192 << 10;
     /** Up to this many locks in the cluster, the state machine scans them for new ones. */
     private static final int MAX_COMPARED_LOCKS = 1_000;
+
+    /** A scan keeps about this much of a session's locks. If there are more, it is repeated after their release. */
+    private static final int MAX_SCANNED_BYTES = 256 << 10;
 
     private final Replica replica;
     private final KvLayout layout;
@@ -80,7 +91,7 @@ final class ConsulSessionStore {
 
     /** Restarts a session's TTL. The result is empty if the session has ended. */
     CompletionStage<Optional<ConsulSession>> renew(Caller caller, String id) {
-        return read(caller, id, false).thenCompose(snapshot -> {
+        return read(caller, id, Length.SHORT, (store, snapshot) -> snapshot).thenCompose(snapshot -> {
             ConsulSession session = snapshot.session(id);
             if (session == null || session.isEnding()) {
                 return completedFuture(Optional.empty());
@@ -95,45 +106,84 @@ final class ConsulSessionStore {
         return lease == 0 ? completedFuture(1L) : replica.renew(caller, lease);
     }
 
-    private CompletionStage<ConsulKvSnapshot> read(Caller caller, String id, boolean withLocks) {
-        KeyRange key = KvLayout.single(KvLayout.SESSIONS + id);
-        List<RangeRequest> ranges = withLocks
-                ? List.of(
-                        ConsulKvSnapshot.rangeRequest(key),
-                        ConsulKvSnapshot.rangeRequest(KvLayout.prefixRange(KvLayout.LOCK_HOLDER)))
-                : List.of(ConsulKvSnapshot.rangeRequest(key));
+    private <T> CompletionStage<T> read(
+            Caller caller, String id, Length length, BiFunction<KvStore, ConsulKvSnapshot, T> view) {
         return replica.read(
                 caller,
-                Need.reading(key),
+                Need.reading(KvLayout.single(KvLayout.SESSIONS + id)),
                 Freshness.LINEARIZABLE,
-                withLocks ? Length.LONG : Length.SHORT,
-                store -> ConsulKvSnapshot.read(store, layout, ranges));
+                length,
+                store -> ConsulKvSnapshot.atNewest(
+                        store, layout, empty -> view.apply(store, empty.readSession(store, id))));
+    }
+
+    /**
+     * A session and the keys that it holds.
+     *
+     * @param scanned the number of locks of all sessions that were read
+     * @param isComplete whether these are all of its keys
+     */
+    private record LockScan(
+            ConsulSession session, long revision, List<String> keys, long scanned, boolean isComplete) {}
+
+    private Optional<LockScan> scanLocks(KvStore store, ConsulKvSnapshot snapshot, String id) {
+        if (snapshot.modRevision(KvLayout.SESSIONS + id) == 0) {
+            return Optional.empty();
+        }
+        // A malformed record is destroyed like a session without a TTL or a lock delay.
+        ConsulSession session = Objects.requireNonNullElse(
+                snapshot.session(id), new ConsulSession(id, "", "", 0, 0, false, 0, 0, 0, false));
+        RangeCursor holders = new RangeCursor(store, StoreOps.prefix(KvLayout.LOCK_HOLDER), snapshot.revision());
+        ByteString wanted = KvLayout.bytes(id);
+        List<String> keys = new ArrayList<>();
+        long scanned = 0;
+        for (long bytes = 0; bytes < MAX_SCANNED_BYTES && holders.peek() != null; scanned++) {
+            KeyValue holder = requireNonNull(holders.next());
+            String key = holder.getValue().equals(wanted)
+                    ? MalformedRecords.parseOrSkip("Consul lock", holder, this::lockedKey)
+                    : null;
+            if (key != null) {
+                keys.add(key);
+                bytes += 64 + key.length();
+            }
+        }
+        return Optional.of(new LockScan(session, snapshot.revision(), keys, scanned, holders.peek() == null));
+    }
+
+    /** Throws for a lock that no request can have acquired, and that no batch could release. */
+    private String lockedKey(KeyValue holder) {
+        String key = holder.getKey().toStringUtf8().substring(KvLayout.LOCK_HOLDER.length());
+        if (!holder.getKey().isValidUtf8()
+                || KvLayout.bytes(layout.storeKey(key)).size() > MAX_LOCKED_KEY_BYTES) {
+            throw new IllegalArgumentException("the key is not UTF-8, or is too long");
+        }
+        return key;
     }
 
     /** Ends a session and releases its locks. The result is always true, also for an unknown session. */
     CompletionStage<Boolean> destroy(Caller caller, String id) {
-        return read(caller, id, true).thenCompose(snapshot -> {
-            ConsulSession session = snapshot.session(id);
-            if (session == null) {
-                return completedFuture(true);
-            }
-            Map<String, String> holders = snapshot.companions(KvLayout.LOCK_HOLDER);
-            List<String> locks = holders.keySet().stream()
-                    .filter(key -> id.equals(holders.get(key)))
-                    .toList();
-            if (session.isEnding()) {
-                return releaseAll(caller, session, locks);
-            }
-            if (holders.size() > MAX_COMPARED_LOCKS || batchSize(locks) < locks.size()) {
-                return destroyInBatches(caller, session);
-            }
-            AtomicWriteRequest.Builder write = releaseRequest(session, locks, true);
-            write.getTxnBuilder()
-                    .addCompare(unchangedSince(KvLayout.prefixRange(KvLayout.LOCK_HOLDER), snapshot.revision()));
-            return execute(caller, session, write)
-                    .thenCompose(response ->
-                            response.getSucceeded() ? completedFuture(true) : destroyInBatches(caller, session));
-        });
+        return read(caller, id, Length.LONG, (store, snapshot) -> scanLocks(store, snapshot, id))
+                .thenCompose(found -> {
+                    if (found.isEmpty()) {
+                        return completedFuture(true);
+                    }
+                    LockScan scan = found.get();
+                    ConsulSession session = scan.session;
+                    List<String> locks = scan.keys;
+                    if (session.isEnding()) {
+                        return releaseAll(caller, session, locks, scan.isComplete);
+                    }
+                    if (!scan.isComplete || scan.scanned > MAX_COMPARED_LOCKS || batchSize(locks) < locks.size()) {
+                        return destroyInBatches(caller, session);
+                    }
+                    AtomicWriteRequest.Builder write = releaseRequest(session, locks, true);
+                    write.getTxnBuilder()
+                            .addCompare(unchangedSince(KvLayout.prefixRange(KvLayout.LOCK_HOLDER), scan.revision));
+                    return execute(caller, session, write)
+                            .thenCompose(response -> response.getSucceeded()
+                                    ? completedFuture(true)
+                                    : destroyInBatches(caller, session));
+                });
     }
 
     private CompletionStage<Boolean> destroyInBatches(Caller caller, ConsulSession session) {
@@ -145,13 +195,17 @@ final class ConsulSessionStore {
         return execute(caller, session, mark).thenCompose(any -> destroy(Caller.SERVER, session.id()));
     }
 
-    private CompletionStage<Boolean> releaseAll(Caller caller, ConsulSession session, List<String> locks) {
+    private CompletionStage<Boolean> releaseAll(
+            Caller caller, ConsulSession session, List<String> locks, boolean isComplete) {
         int count = batchSize(locks);
-        boolean isLast = count == locks.size();
-        return execute(caller, session, releaseRequest(session, locks.subList(0, count), isLast))
-                .thenCompose(any -> isLast
-                        ? completedFuture(true)
-                        : releaseAll(Caller.SERVER, session, locks.subList(count, locks.size())));
+        List<String> rest = locks.subList(count, locks.size());
+        return execute(caller, session, releaseRequest(session, locks.subList(0, count), rest.isEmpty() && isComplete))
+                .thenCompose(any -> {
+                    if (!rest.isEmpty()) {
+                        return releaseAll(Caller.SERVER, session, rest, isComplete);
+                    }
+                    return isComplete ? completedFuture(true) : destroy(Caller.SERVER, session.id());
+                });
     }
 
     private static int batchSize(List<String> locks) {

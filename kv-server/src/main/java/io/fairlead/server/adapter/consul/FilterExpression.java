@@ -6,32 +6,53 @@ import io.fairlead.server.api.http.WebException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * A parsed {@code ?filter=} expression, such as {@code Service.Meta.version == "2" and "green" in Service.Tags}.
- * Regular expressions use Go's syntax and run in linear time.
+ * Regular expressions use Go's syntax and run in linear time. The effort of all matches of one instance is limited.
+ *
+ * <p><b>Threads:</b> one at a time.
  */
 final class FilterExpression {
     private static final Pattern TOKEN = Pattern.compile(
             "\\s*(?:(\\()|(\\))|(==|!=)|\"((?:[^\"\\\\]|\\\\.)*+)\"|`([^`]*)`|([^\\s()=!\"`\\[]+(?:\\[\"[^\"]*\"])?))");
 
-    private static final Pattern REPETITION = Pattern.compile("(\\d{1,4}),?}");
-    private static final int MAX_TOKENS = 500;
+    private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d{1,4},)?(\\d{1,4}),?}");
+    private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z-]*i");
+    /** The characters whose case RE2/J would fold forever, and the syntax that can put them into a range. */
+    private static final Pattern UNFOLDABLE =
+            Pattern.compile("[\u1c80-\u1c8f]|-[^\\x00-\u1c7f]|-\\\\[^\\x00-\u1c7f]|\\\\x\\{");
+
+    private static final int MAX_QUICK_LENGTH = 1024;
+    private static final long ELEMENT_STEPS = 4;
 
     private final Predicate<JsonNode> condition;
+    private long patternSize;
+    private long steps;
 
-    private FilterExpression(Predicate<JsonNode> condition) {
-        this.condition = condition;
+    private FilterExpression(String text) {
+        condition = text.isEmpty() ? any -> true : new Parser(tokenize(text)).parse();
     }
 
     /** Parses the filter of a request; without one, everything matches. */
     static FilterExpression of(RequestFields query) {
-        return query.find("filter")
-                .map(text -> new FilterExpression(new Parser(tokenize(text)).parse()))
-                .orElse(new FilterExpression(any -> true));
+        return new FilterExpression(query.find("filter").orElse(""));
+    }
+
+    /** Whether the filter of a request may take long even for a few entries. This does not parse it. */
+    static boolean isCostly(RequestFields query) {
+        String text = query.find("filter").orElse("");
+        return text.length() > MAX_QUICK_LENGTH || text.contains("matches");
+    }
+
+    /** Accounts for work before it is done. */
+    private void spend(long more) {
+        steps += more;
+        ConsulResponses.check(ConsulLimits.FILTER_STEPS, steps);
     }
 
     boolean matches(JsonNode one) {
@@ -42,12 +63,14 @@ final class FilterExpression {
     private record Token(String text, boolean isQuoted) {}
 
     private static List<Token> tokenize(String text) {
+        ConsulResponses.check(ConsulLimits.FILTER_LENGTH, text.length());
         List<Token> tokens = new ArrayList<>();
-        Matcher matcher = TOKEN.matcher(text.strip());
+        Matcher matcher = TOKEN.matcher(text);
         int end = 0;
-        while (end < text.strip().length()) {
-            if (!matcher.find(end) || matcher.start() != end || tokens.size() == MAX_TOKENS) {
-                throw syntaxError("syntax error at '" + text.strip().substring(end) + "'");
+        while (end < text.length()) {
+            ConsulResponses.check(ConsulLimits.FILTER_TOKENS, tokens.size() + 1L);
+            if (!matcher.region(end, text.length()).lookingAt()) {
+                throw syntaxError("syntax error at '" + text.substring(end, Math.min(text.length(), end + 100)) + "'");
             }
             boolean isQuoted = matcher.group(4) != null || matcher.group(5) != null;
             String quoted = matcher.group(4) != null
@@ -64,9 +87,10 @@ final class FilterExpression {
     }
 
     /** Parses with Consul's operator precedence, from lowest to highest: {@code or}, {@code and}, {@code not}. */
-    private static final class Parser {
+    private final class Parser {
         private final List<Token> tokens;
         private int next;
+        private int depth;
 
         Parser(List<Token> tokens) {
             this.tokens = tokens;
@@ -114,16 +138,23 @@ final class FilterExpression {
 
         private Predicate<JsonNode> parseUnary() {
             if (accept("not")) {
-                return parseUnary().negate();
+                return nested(this::parseUnary).negate();
             }
             if (accept("(")) {
-                Predicate<JsonNode> inner = parseOr();
+                Predicate<JsonNode> inner = nested(this::parseOr);
                 if (!accept(")")) {
                     throw syntaxError("missing closing parenthesis");
                 }
                 return inner;
             }
             return parseComparison();
+        }
+
+        private Predicate<JsonNode> nested(Supplier<Predicate<JsonNode>> parser) {
+            ConsulResponses.check(ConsulLimits.FILTER_DEPTH, ++depth);
+            Predicate<JsonNode> inner = parser.get();
+            depth--;
+            return inner;
         }
 
         private Predicate<JsonNode> parseComparison() {
@@ -139,7 +170,7 @@ final class FilterExpression {
                 if (!accept("empty")) {
                     throw syntaxError("expected 'empty' after 'is'");
                 }
-                Predicate<JsonNode> empty = json -> isEmpty(select(json, first.text()));
+                Predicate<JsonNode> empty = field(first.text(), Parser::isEmpty);
                 return isNot ? empty.negate() : empty;
             }
             boolean isNot = accept("not");
@@ -157,69 +188,92 @@ final class FilterExpression {
             return isNot ? found.negate() : found;
         }
 
-        private static Predicate<JsonNode> equal(String field, String value) {
-            return json ->
-                    elements(select(json, field)).anyMatch(one -> one.asText().equals(value));
+        private Predicate<JsonNode> equal(String field, String value) {
+            return field(field, found -> hasElement(found, value));
+        }
+
+        private boolean hasElement(JsonNode found, String value) {
+            return elements(found).map(JsonNode::asText).anyMatch(text -> {
+                spend(ELEMENT_STEPS + Math.min(text.length(), value.length()) / 16);
+                return text.equals(value);
+            });
         }
 
         private static Stream<JsonNode> elements(JsonNode found) {
             return found.isArray() ? found.valueStream() : Stream.of(found);
         }
 
-        private static Predicate<JsonNode> matchesPattern(String field, String text) {
-            // Counted repetitions are expanded, and multiply when they are nested.
-            long size = REPETITION
-                    .matcher(text)
-                    .results()
-                    .mapToLong(count -> Math.max(1, Long.parseLong(count.group(1))))
-                    .reduce(text.length(), (one, other) -> Math.min(Integer.MAX_VALUE, one * other));
-            if (text.length() > 500 || size > 100_000) {
+        private Predicate<JsonNode> matchesPattern(String field, String text) {
+            ConsulResponses.check(ConsulLimits.PATTERN_LENGTH, text.length());
+            long size = expandedSize(text);
+            patternSize += size;
+            ConsulResponses.check(ConsulLimits.PATTERN_SIZE, patternSize);
+            if (IGNORES_CASE.matcher(text).find() && UNFOLDABLE.matcher(text).find()) {
                 throw syntaxError(
-                        "the pattern is too long: the limit is 500 characters, and 100000 with repetitions expanded");
+                        "a pattern that ignores case cannot contain \\x{...}, U+1C80 to U+1C8F, or a range that ends above them");
             }
             try {
                 var pattern = com.google.re2j.Pattern.compile(text);
-                return json -> elements(select(json, field))
-                        .anyMatch(one -> pattern.matcher(one.asText()).find());
+                return field(
+                        field,
+                        found -> elements(found).map(JsonNode::asText).anyMatch(one -> {
+                            spend(ELEMENT_STEPS + size * (one.length() + 1));
+                            return pattern.matcher(one).find();
+                        }));
             } catch (com.google.re2j.PatternSyntaxException e) {
                 throw syntaxError(String.valueOf(e.getMessage()));
             }
+        }
+
+        /** An upper bound that needs no parser: what may repeat a group is taken to repeat all that precedes it. */
+        private static long expandedSize(String pattern) {
+            long size = 0;
+            int end = 0;
+            Matcher repetition = REPETITION.matcher(pattern);
+            while (repetition.find() && size <= ConsulLimits.PATTERN_SIZE.max()) {
+                long count = Math.max(1, Long.parseLong(repetition.group(1)));
+                int start = repetition.start();
+                // An E can end an empty quotation that follows a group.
+                boolean mayRepeatGroup = start > 0 && ")}*+?E".indexOf(pattern.charAt(start - 1)) >= 0;
+                size += repetition.end() - end;
+                size = mayRepeatGroup ? size * count : size + count;
+                end = repetition.end();
+            }
+            return size + pattern.length() - end;
         }
 
         private static boolean isEmpty(JsonNode node) {
             return node.isContainerNode() ? node.isEmpty() : node.asText().isEmpty();
         }
 
-        private static Predicate<JsonNode> contains(String field, String value) {
-            return json -> {
-                JsonNode within = select(json, field);
-                if (within.isObject()) {
-                    return within.has(value);
+        private Predicate<JsonNode> contains(String field, String value) {
+            return field(field, within -> {
+                if (within.isContainerNode()) {
+                    return within.isObject() ? within.has(value) : hasElement(within, value);
                 }
-                if (!within.isArray()) {
-                    return within.asText().contains(value);
-                }
-                for (JsonNode one : within) {
-                    if (one.asText().equals(value)) {
-                        return true;
-                    }
-                }
-                return false;
-            };
+                spend(within.asText().length() * (1L + value.length() / 4));
+                return within.asText().contains(value);
+            });
         }
 
-        /** {@code Meta.version} and {@code Meta["version"]} are the same. */
-        private static JsonNode select(JsonNode json, String field) {
-            JsonNode found = json;
-            for (String part : field.replace("[\"", ".").replace("\"]", "").split("\\.", -1)) {
-                found = found.isArray()
-                        ? ConsulCatalogJson.array()
-                                .addAll(found.valueStream()
-                                        .flatMap(one -> elements(one.path(part)))
-                                        .toList())
-                        : found.path(part);
-            }
-            return found;
+        /** Applies a test to a field. {@code Meta.version} and {@code Meta["version"]} are the same. */
+        private Predicate<JsonNode> field(String field, Predicate<JsonNode> test) {
+            List<String> parts =
+                    List.of(field.replace("[\"", ".").replace("\"]", "").split("\\.", -1));
+            ConsulResponses.check(ConsulLimits.FILTER_DEPTH, parts.size());
+            return json -> {
+                JsonNode found = json;
+                for (String part : parts) {
+                    found = found.isArray()
+                            ? ConsulCatalogJson.array()
+                                    .addAll(found.valueStream()
+                                            .flatMap(one -> elements(one.path(part)))
+                                            .toList())
+                            : found.path(part);
+                    spend(1 + (found.isArray() ? ELEMENT_STEPS * found.size() : 0));
+                }
+                return test.test(found);
+            };
         }
     }
 }

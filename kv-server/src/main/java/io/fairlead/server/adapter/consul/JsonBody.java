@@ -7,6 +7,8 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Durations;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.RequestJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,7 +30,9 @@ record JsonBody(JsonNode json) {
             return new JsonBody(Json.MAPPER.createObjectNode());
         }
         try {
-            return new JsonBody(Json.MAPPER.readTree(body.plain()));
+            return new JsonBody(RequestJson.parse(body.plain()));
+        } catch (LimitExceededException e) {
+            throw new WebException(413, "Request decode failed: " + e.getMessage());
         } catch (IOException e) {
             throw new WebException(400, "Request decode failed: " + e.getMessage());
         }
@@ -44,9 +48,9 @@ record JsonBody(JsonNode json) {
         if (!exact.isMissingNode() || !json.isObject()) {
             return new JsonBody(exact.isNull() ? MissingNode.getInstance() : exact);
         }
+        String wanted = normalize(name);
         for (Map.Entry<String, JsonNode> field : json.properties()) {
-            if (normalize(field.getKey()).equals(normalize(name))
-                    && !field.getValue().isNull()) {
+            if (normalize(field.getKey()).equals(wanted) && !field.getValue().isNull()) {
                 return new JsonBody(field.getValue());
             }
         }

@@ -7,10 +7,10 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
-import io.fairlead.server.replica.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Imports the output of {@code consul kv export}. Reports what would change, and writes only with {@code ?apply}. */
 record KvImportRoutes(KvTxnExecutor executor) {
@@ -18,26 +18,30 @@ record KvImportRoutes(KvTxnExecutor executor) {
     private static final int BATCH_BYTES = 256 << 10;
 
     void addTo(WebRoutes routes) {
-        routes.add("POST", ConsulRoutes.ROOT + "/import", ConsulResponses.withErrorMapping(this::importKeys));
+        routes.add("POST", ConsulRoutes.ROOT + "/import", ConsulResponses.withJsonBody(this::importKeys));
     }
 
     private CompletionStage<WebResponse> importKeys(WebRequest request) {
         List<KvOperation> operations = parseExport(JsonBody.parse(request.body()));
         boolean applies = request.query().isEnabled("apply");
-        return executor.read(request.caller(), operations).thenCompose(snapshot -> {
-            ImportReport report = new ImportReport();
-            for (KvOperation operation : operations) {
-                KeyState current = snapshot.key(operation.key());
-                report.add(
-                        operation.key(),
-                        current.exists(),
-                        current.exists()
-                                && current.value.equals(operation.value())
-                                && current.flags == operation.flags());
-            }
-            return writeInBatches(request.caller(), applies ? operations : List.of())
-                    .thenApply(any -> report.toResponse(applies));
-        });
+        ImportReport report = new ImportReport();
+        // Every batch is read before the first is written, so that a missing permission or a limit changes nothing.
+        return inBatches(
+                        operations,
+                        batch -> executor.read(request.caller(), batch, snapshot -> compare(batch, snapshot, report)))
+                .thenCompose(any ->
+                        inBatches(applies ? operations : List.of(), batch -> executor.write(request.caller(), batch)))
+                .thenApply(any -> report.toResponse(applies));
+    }
+
+    private static void compare(List<KvOperation> operations, ConsulKvSnapshot snapshot, ImportReport report) {
+        for (KvOperation operation : operations) {
+            KeyState current = snapshot.key(operation.key());
+            report.add(
+                    operation.key(),
+                    current.exists(),
+                    current.exists() && current.value.equals(operation.value()) && current.flags == operation.flags());
+        }
     }
 
     private static List<KvOperation> parseExport(JsonBody export) {
@@ -56,15 +60,17 @@ record KvImportRoutes(KvTxnExecutor executor) {
     }
 
     /** A key that already has the value is not written, so an interrupted import can be repeated. */
-    private CompletionStage<?> writeInBatches(Caller caller, List<KvOperation> operations) {
+    private static CompletionStage<?> inBatches(
+            List<KvOperation> operations, Function<List<KvOperation>, CompletionStage<?>> action) {
         int count = 0;
         for (int bytes = 0; count < Math.min(BATCH_KEYS, operations.size()) && bytes < BATCH_BYTES; count++) {
-            bytes += operations.get(count).value().size();
+            // A write names its key in several companion records.
+            bytes += operations.get(count).value().size()
+                    + 16 * operations.get(count).key().length();
         }
         List<KvOperation> rest = operations.subList(count, operations.size());
         return operations.isEmpty()
                 ? completedFuture(true)
-                : executor.write(caller, operations.subList(0, count))
-                        .thenCompose(done -> writeInBatches(caller, rest));
+                : action.apply(operations.subList(0, count)).thenCompose(done -> inBatches(rest, action));
     }
 }

@@ -1,9 +1,10 @@
 package io.fairlead.server.adapter.consul;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvStore;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
@@ -11,19 +12,17 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Serves the key-value and transaction endpoints, {@code /v1/kv} and {@code /v1/txn}. */
 final class KvRoutes {
-    private static final int MAX_VALUE_BYTES = 512 * 1024;
-    private static final int MAX_OPERATIONS = 128;
+
     private static final String NO_SESSION = "invalid session";
 
     private final KvTxnExecutor keys;
@@ -41,7 +40,7 @@ final class KvRoutes {
         routes.add("GET", path, ConsulResponses.withErrorMapping(this::get))
                 .add("PUT", path, ConsulResponses.withErrorMapping(this::put))
                 .add("DELETE", path, ConsulResponses.withErrorMapping(this::delete))
-                .add("PUT", ConsulRoutes.ROOT + "/txn", ConsulResponses.withErrorMapping(this::transact));
+                .add("PUT", ConsulRoutes.ROOT + "/txn", ConsulResponses.withJsonBody(this::transact));
     }
 
     private static String key(WebRequest request) {
@@ -70,42 +69,52 @@ final class KvRoutes {
         return reads.respond(
                 request,
                 keys.requiredPermissions(operations),
-                ConsulKvSnapshot.requiredRanges(names, operations),
                 names.watchedRanges(key, isPrefix),
-                snapshot -> find(snapshot, query, key, isPrefix));
+                (store, empty) -> isPrefix
+                        ? findTree(store, empty, query, key)
+                        : findKey(
+                                empty.read(store, ConsulKvSnapshot.requiredRanges(names, operations), any -> {}),
+                                query,
+                                key));
     }
 
     /**
      * Deletions and expired locks leave no revision. Where they may have occurred, the index is the store's revision.
      */
-    private static BlockingReads.IndexedResponse find(
-            ConsulKvSnapshot snapshot, RequestFields query, String key, boolean isPrefix) {
-        List<KeyState> existing =
-                snapshot.keys().values().stream().filter(KeyState::exists).toList();
-        boolean isPlain = !isPrefix && !existing.isEmpty() && existing.get(0).lockIndex == 0;
+    private static BlockingReads.IndexedResponse findKey(ConsulKvSnapshot snapshot, RequestFields query, String name) {
+        KeyState key = snapshot.key(name);
         return new BlockingReads.IndexedResponse(
-                render(query, key, existing), isPlain ? existing.get(0).modifyIndex : snapshot.revision());
+                key.exists() ? entriesResponse(query, Stream.of(key)) : WebResponse.empty(404),
+                key.exists() && key.lockIndex == 0 ? key.modifyIndex : snapshot.revision());
     }
 
-    private static WebResponse render(RequestFields query, String prefix, List<KeyState> keys) {
-        if (hasParameter(query, "keys")) {
-            return keys.isEmpty() && !prefix.isEmpty()
-                    ? WebResponse.empty(404)
-                    : ConsulResponses.json(keyListJson(keys, prefix, separator(query)));
+    private BlockingReads.IndexedResponse findTree(
+            KvStore store, ConsulKvSnapshot empty, RequestFields query, String prefix) {
+        boolean isKeysOnly = hasParameter(query, "keys");
+        KvTreeReader tree = new KvTreeReader(store, names, empty, prefix, isKeysOnly);
+        WebResponse response;
+        if (!tree.hasNext() && !(isKeysOnly && prefix.isEmpty())) {
+            response = WebResponse.empty(404);
+        } else if (isKeysOnly) {
+            String separator = separator(query);
+            ConsulResponses.check(ConsulLimits.SEPARATOR, separator.length());
+            Stream<String> found = JsonStream.untilNull(() -> tree.nextName(separator));
+            response = ConsulResponses.json(JsonStream.array(found, JsonGenerator::writeString));
+        } else {
+            response = entriesResponse(query, JsonStream.untilNull(tree::nextKey));
         }
-        if (keys.isEmpty()) {
-            return WebResponse.empty(404);
-        }
+        return new BlockingReads.IndexedResponse(response, empty.revision());
+    }
+
+    private static WebResponse entriesResponse(RequestFields query, Stream<KeyState> keys) {
         if (hasParameter(query, "raw")) {
             return WebResponse.of(
                             200,
                             "application/octet-stream",
-                            HttpBody.of(keys.get(0).value.toByteArray()))
+                            HttpBody.of(keys.findFirst().orElseThrow().value.toByteArray()))
                     .withHeader("content-security-policy", "sandbox");
         }
-        ArrayNode json = ConsulCatalogJson.array();
-        keys.forEach(key -> json.add(entryJson(key, true, 0)));
-        return ConsulResponses.json(json);
+        return ConsulResponses.json(JsonStream.array(keys, (json, key) -> writeEntry(json, key, true, 0)));
     }
 
     /** Some clients misspell the parameter, and Consul accepts both spellings. */
@@ -114,34 +123,24 @@ final class KvRoutes {
         return separator == null ? "" : separator;
     }
 
-    private static ArrayNode keyListJson(List<KeyState> keys, String prefix, String separator) {
-        Collection<String> names = new TreeSet<>();
-        for (KeyState key : keys) {
-            int end = separator.isEmpty() ? -1 : key.key.indexOf(separator, prefix.length());
-            names.add(end < 0 ? key.key : key.key.substring(0, end + separator.length()));
-        }
-        ArrayNode json = ConsulCatalogJson.array();
-        names.forEach(json::add);
-        return json;
-    }
-
-    /** Formats a key as an API entry. Pending indexes are replaced by the commit revision. */
-    private static ObjectNode entryJson(KeyState key, boolean hasValue, long commitRevision) {
-        ObjectNode json = Json.MAPPER.createObjectNode();
-        json.put("LockIndex", key.lockIndex);
-        json.put("Key", key.key);
-        json.put("Flags", new BigInteger(Long.toUnsignedString(key.flags)));
+    /** Writes a key as an API entry. Pending indexes are replaced by the commit revision. */
+    private static void writeEntry(JsonGenerator json, KeyState key, boolean hasValue, long commitRevision)
+            throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("LockIndex", key.lockIndex);
+        json.writeStringField("Key", key.key);
+        json.writeNumberField("Flags", new BigInteger(Long.toUnsignedString(key.flags)));
         if (hasValue && !key.value.isEmpty()) {
-            json.put("Value", Base64.getEncoder().encodeToString(key.value.toByteArray()));
+            json.writeBinaryField("Value", key.value.toByteArray());
         } else {
-            json.putNull("Value");
+            json.writeNullField("Value");
         }
         if (key.session != null) {
-            json.put("Session", key.session);
+            json.writeStringField("Session", key.session);
         }
-        json.put("CreateIndex", key.createIndex == KeyState.PENDING ? commitRevision : key.createIndex);
-        json.put("ModifyIndex", key.modifyIndex == KeyState.PENDING ? commitRevision : key.modifyIndex);
-        return json;
+        json.writeNumberField("CreateIndex", key.createIndex == KeyState.PENDING ? commitRevision : key.createIndex);
+        json.writeNumberField("ModifyIndex", key.modifyIndex == KeyState.PENDING ? commitRevision : key.modifyIndex);
+        json.writeEndObject();
     }
 
     // ------------------------------------------------------------------------------------------------ writing
@@ -153,10 +152,11 @@ final class KvRoutes {
             throw new WebException(400, "Missing key name");
         }
         byte[] value = request.body().plain();
-        if (value.length > MAX_VALUE_BYTES) {
+        if (ConsulLimits.VALUE.isExceededBy(value.length)) {
             throw new WebException(
                     413,
-                    "Request body(" + value.length + " bytes) too large, max size: " + MAX_VALUE_BYTES + " bytes.");
+                    "Request body(" + value.length + " bytes) too large, max size: " + ConsulLimits.VALUE.max()
+                            + " bytes.");
         }
         List<String> modes = Stream.of("cas", "acquire", "release")
                 .filter(mode -> hasParameter(query, mode))
@@ -227,15 +227,17 @@ final class KvRoutes {
 
     private CompletionStage<WebResponse> transact(WebRequest request) {
         List<JsonBody> body = JsonBody.parse(request.body()).elements();
-        if (body.size() > MAX_OPERATIONS) {
+        if (ConsulLimits.OPERATIONS.isExceededBy(body.size())) {
             throw new WebException(
-                    413, "Transaction contains too many operations (" + body.size() + " > " + MAX_OPERATIONS + ")");
+                    413,
+                    "Transaction contains too many operations (" + body.size() + " > " + ConsulLimits.OPERATIONS.max()
+                            + ")");
         }
         List<KvOperation> operations = new ArrayList<>();
         for (JsonBody one : body) {
             operations.add(parseOperation(one.get("KV")));
         }
-        return keys.transact(request.caller(), operations).thenApply(KvRoutes::txnResponse);
+        return keys.transact(request.caller(), operations, KvRoutes::txnResponse);
     }
 
     private static KvOperation parseOperation(JsonBody body) {
@@ -258,7 +260,7 @@ final class KvRoutes {
                     400,
                     "Failed to parse body: the value of \"" + body.get("Key").text() + "\" is not valid base64");
         }
-        if (value.length > MAX_VALUE_BYTES) {
+        if (ConsulLimits.VALUE.isExceededBy(value.length)) {
             throw new WebException(413, "Value for key \"" + body.get("Key").text() + "\" is too large");
         }
         return new KvOperation(
@@ -275,8 +277,8 @@ final class KvRoutes {
     }
 
     private static WebResponse txnResponse(KvTxnResult outcome) {
-        ObjectNode json = Json.MAPPER.createObjectNode();
         if (outcome.isFailed()) {
+            ObjectNode json = Json.MAPPER.createObjectNode();
             json.putNull("Results");
             ArrayNode errors = json.putArray("Errors");
             outcome.failures()
@@ -286,14 +288,25 @@ final class KvRoutes {
             return WebResponse.of(
                     409, WebResponse.JSON, ConsulResponses.json(json).content());
         }
-        ArrayNode results = json.putArray("Results");
-        outcome.results().forEach(result -> {
-            ObjectNode one = results.addObject();
-            JsonNode entry = entryJson(result.key(), result.hasValue(), outcome.revision());
-            one.set("KV", entry);
-            one.putNull("Node").putNull("Service").putNull("Check");
+        Stream<JsonStream.Part> results = JsonStream.array(outcome.results().stream(), (json, result) -> {
+            json.writeStartObject();
+            json.writeFieldName("KV");
+            writeEntry(json, result.key(), result.hasValue(), outcome.revision());
+            for (String other : List.of("Node", "Service", "Check")) {
+                json.writeNullField(other);
+            }
+            json.writeEndObject();
         });
-        json.putNull("Errors");
-        return ConsulResponses.json(json);
+        JsonStream whole = new JsonStream(JsonStream.between(
+                json -> {
+                    json.writeStartObject();
+                    json.writeFieldName("Results");
+                },
+                results,
+                json -> {
+                    json.writeNullField("Errors");
+                    json.writeEndObject();
+                }));
+        return WebResponse.of(200, WebResponse.JSON, whole.toWholeBody());
     }
 }

@@ -23,6 +23,7 @@ final class KvTxnEvaluation {
     private final KvLayout layout;
     private final ConsulKvSnapshot snapshot;
     private final Predicate<String> isRewritten;
+    private final TxnMemory memory;
     private final SortedMap<String, KeyState> keys;
     private final Set<Compare> compares = new LinkedHashSet<>();
     private final List<KeyResult> results = new ArrayList<>();
@@ -36,7 +37,13 @@ final class KvTxnEvaluation {
      * not change.
      */
     KvTxnEvaluation(
-            KvLayout layout, ConsulKvSnapshot snapshot, List<KvOperation> operations, Predicate<String> isRewritten) {
+            KvLayout layout,
+            ConsulKvSnapshot snapshot,
+            List<KvOperation> operations,
+            Predicate<String> isRewritten,
+            TxnMemory memory) {
+        this.memory = memory;
+        memory.clearResults();
         this.layout = layout;
         this.snapshot = snapshot;
         this.isRewritten = isRewritten;
@@ -44,6 +51,7 @@ final class KvTxnEvaluation {
         for (int i = 0; i < operations.size(); i++) {
             String problem = apply(operations.get(i));
             if (!problem.isEmpty()) {
+                memory.addResult(6L * problem.length());
                 failures.add(new Failure(i, problem));
             }
         }
@@ -180,6 +188,9 @@ final class KvTxnEvaluation {
     }
 
     private void addResult(KeyState key, boolean withValue) {
+        // A character can take six bytes in JSON.
+        long characters = key.key.length() + (key.session == null ? 0L : key.session.length());
+        memory.addResult(6 * characters + (withValue ? key.value.size() : 0));
         results.add(new KeyResult(key.copy(), withValue));
     }
 

@@ -13,6 +13,9 @@ import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
@@ -23,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -41,19 +46,28 @@ final class KvTxnExecutor {
         this.layout = layout;
     }
 
-    /** Takes a linearizable snapshot of the operations' keys. The caller needs permission to execute the operations. */
-    CompletionStage<ConsulKvSnapshot> read(Caller caller, List<KvOperation> operations) {
-        return read(caller, operations, Freshness.LINEARIZABLE);
+    /** Passes a linearizable snapshot of the operations' keys to {@code use}. The caller needs permission to execute them. */
+    CompletionStage<?> read(Caller caller, List<KvOperation> operations, Consumer<ConsulKvSnapshot> use) {
+        TxnMemory memory = new TxnMemory(replica.memory());
+        return read(caller, operations, Freshness.LINEARIZABLE, memory)
+                .thenAccept(use)
+                .whenComplete((any, failure) -> memory.close());
     }
 
-    private CompletionStage<ConsulKvSnapshot> read(Caller caller, List<KvOperation> operations, Freshness freshness) {
+    private CompletionStage<ConsulKvSnapshot> read(
+            Caller caller, List<KvOperation> operations, Freshness freshness, TxnMemory memory) {
+        operations.stream()
+                .filter(KvOperation::addsData)
+                .forEach(operation ->
+                        ConsulResponses.check(ConsulLimits.KEY, operation.key().length()));
         Set<RangeRequest> ranges = ConsulKvSnapshot.requiredRanges(layout, operations);
         return replica.read(
                 caller,
                 requiredPermissions(operations),
                 freshness,
                 Length.LONG,
-                store -> ConsulKvSnapshot.read(store, layout, ranges));
+                store -> ConsulKvSnapshot.atNewest(
+                        store, layout, empty -> empty.read(store, ranges, memory::addRecord)));
     }
 
     /** The permissions that the operations require: on their keys and sessions, but not on companion records. */
@@ -82,30 +96,38 @@ final class KvTxnExecutor {
 
     /** Executes all operations or none. Only the failures in the result are meaningful. */
     CompletionStage<KvTxnResult> write(Caller caller, List<KvOperation> operations) {
-        return execute(caller, operations, false);
+        return execute(caller, operations, false, result -> result);
     }
 
-    /** Executes all operations or none, and returns the keys as they were at commit. */
-    CompletionStage<KvTxnResult> transact(Caller caller, List<KvOperation> operations) {
-        return execute(caller, operations, true);
+    /** Executes all operations or none, and renders the keys as they were at commit while their memory is reserved. */
+    CompletionStage<WebResponse> transact(
+            Caller caller, List<KvOperation> operations, Function<KvTxnResult, WebResponse> render) {
+        return execute(caller, operations, true, render);
     }
 
-    private CompletionStage<KvTxnResult> execute(Caller caller, List<KvOperation> operations, boolean returnsResults) {
+    private <T> CompletionStage<T> execute(
+            Caller caller, List<KvOperation> operations, boolean returnsResults, Function<KvTxnResult, T> render) {
         // After a conflict this member has applied an entry that was proposed during the call, which is as good as a
         // barrier.
-        return OptimisticUpdate.run(
-                "the keys",
-                attempt -> read(caller, operations, attempt == 1 ? Freshness.LINEARIZABLE : Freshness.LOCAL)
-                        .thenCompose(snapshot -> attempt(caller, operations, snapshot, returnsResults, attempt > 1)));
+        return OptimisticUpdate.run("the keys", attempt -> {
+            TxnMemory memory = new TxnMemory(replica.memory());
+            return read(caller, operations, attempt == 1 ? Freshness.LINEARIZABLE : Freshness.LOCAL, memory)
+                    .thenComposeAsync(
+                            snapshot -> attempt(caller, operations, snapshot, memory, returnsResults, attempt > 1),
+                            memory::execute)
+                    .thenApplyAsync(result -> result.map(render), memory::execute)
+                    .whenComplete((any, failure) -> memory.close());
+        });
     }
 
     private CompletionStage<Optional<KvTxnResult>> attempt(
             Caller caller,
             List<KvOperation> operations,
             ConsulKvSnapshot snapshot,
+            TxnMemory memory,
             boolean returnsResults,
             boolean isRetry) {
-        KvTxnEvaluation evaluation = new KvTxnEvaluation(layout, snapshot, operations, key -> false);
+        KvTxnEvaluation evaluation = new KvTxnEvaluation(layout, snapshot, operations, key -> false, memory);
         if (evaluation.result().isFailed()) {
             return completedFuture(Optional.of(evaluation.result()));
         }
@@ -130,10 +152,14 @@ final class KvTxnExecutor {
                 .flatMap(operation -> layout.valueRanges(operation.key(), operation.isTreeOperation()).stream())
                 .forEach(range -> write.addPermissionKeys(ConsulKvSnapshot.startOf(range)));
         return AtomicWrites.execute(replica, effectiveCaller(caller, write.build(), isUpgraded), write.build())
-                .thenApply(response -> !response.getSucceeded()
-                        ? Optional.empty()
-                        : Optional.of(
-                                returnsResults ? resultAtCommit(operations, snapshot, response) : evaluation.result()));
+                .thenApplyAsync(
+                        response -> !response.getSucceeded()
+                                ? Optional.empty()
+                                : Optional.of(
+                                        returnsResults
+                                                ? resultAtCommit(operations, snapshot, response, memory)
+                                                : evaluation.result()),
+                        memory::execute);
     }
 
     /** Members of the previous release ignore the permission keys, and would deny a user the companion records. */
@@ -145,7 +171,8 @@ final class KvTxnExecutor {
     }
 
     /** Re-evaluates the operations on the records that the committed transaction read before it wrote. */
-    private KvTxnResult resultAtCommit(List<KvOperation> operations, ConsulKvSnapshot snapshot, TxnResponse response) {
+    private KvTxnResult resultAtCommit(
+            List<KvOperation> operations, ConsulKvSnapshot snapshot, TxnResponse response, TxnMemory memory) {
         List<KeyValue> found = response.getResponsesList().stream()
                 .flatMap(op -> op.getResponseRange().getKvsList().stream())
                 .toList();
@@ -154,8 +181,13 @@ final class KvTxnExecutor {
         // A key that changed since the snapshot is written even if it now has the operation's value.
         Predicate<String> isRewritten =
                 key -> before.modRevision(layout.storeKey(key)) != snapshot.modRevision(layout.storeKey(key));
-        return new KvTxnEvaluation(layout, before, operations, isRewritten)
-                .result()
-                .withRevision(revision);
+        try {
+            return new KvTxnEvaluation(layout, before, operations, isRewritten, memory)
+                    .result()
+                    .withRevision(revision);
+        } catch (LimitExceededException e) {
+            // The keys have grown since they were read. A refusal would tell the client that nothing was written.
+            throw new WebException(500, "the transaction was applied, but its results are lost: " + e.getMessage());
+        }
     }
 }

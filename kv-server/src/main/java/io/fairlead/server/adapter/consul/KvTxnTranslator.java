@@ -26,7 +26,7 @@ import io.fairlead.server.adapter.consul.ConsulKvSnapshot.LockCount;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 
 /**
  * Translates an evaluated Consul transaction into a transaction of the store. Where a write depends on the stored state, nested
@@ -68,7 +68,18 @@ final class KvTxnTranslator {
         List<KeyState> written = evaluation.writtenKeys();
         List<String> kept =
                 written.stream().filter(KeyState::exists).map(key -> key.key).toList();
-        operations.stream().filter(KvOperation::deletesTree).forEach(operation -> deleteTree(operation.key(), kept));
+        // A tree within another one would name the same locks again.
+        String outer = null;
+        for (String prefix : operations.stream()
+                .filter(KvOperation::deletesTree)
+                .map(KvOperation::key)
+                .sorted()
+                .toList()) {
+            if (outer == null || !prefix.startsWith(outer)) {
+                outer = prefix;
+                deleteTree(prefix, kept);
+            }
+        }
         written.forEach(this::add);
     }
 
@@ -178,17 +189,14 @@ final class KvTxnTranslator {
         for (String kind : List.of(LOCK_COUNT, LAST_WRITE, LOCK_HOLDER)) {
             deleteExcept(KvLayout.prefixRange(kind + prefix), kind, kept);
         }
-        Map<String, String> held = snapshot.companions(LOCK_HOLDER);
-        if (snapshot.companions(LOCK_DELAY).keySet().stream()
-                .noneMatch(key -> key.startsWith(prefix) && !held.containsKey(key))) {
+        Set<String> held = snapshot.keysWith(LOCK_HOLDER, prefix);
+        if (held.containsAll(snapshot.keysWith(LOCK_DELAY, prefix))) {
             deleteExcept(KvLayout.prefixRange(LOCK_DELAY + prefix), LOCK_DELAY, kept);
             return;
         }
         // Lock delays are running here and must continue, so the held keys have to be named.
         txn.addCompare(unchangedSince(KvLayout.prefixRange(LOCK_HOLDER + prefix), snapshot.revision()));
-        held.keySet().stream()
-                .filter(key -> key.startsWith(prefix) && !kept.contains(key))
-                .forEach(key -> txn.addSuccess(skipLockDelay(key)));
+        held.stream().filter(key -> !kept.contains(key)).forEach(key -> txn.addSuccess(skipLockDelay(key)));
     }
 
     /** The store rejects a transaction that deletes and puts the same key. */

@@ -3,33 +3,32 @@ package io.fairlead.server.adapter.consul;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.replica.RangeCursor;
+import io.fairlead.server.replica.StoreOps;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Serves the session endpoints under {@code /v1/session}. */
 record SessionRoutes(ConsulSessionStore sessions, BlockingReads reads) {
     private static final long MIN_TTL_SECONDS = 10;
-    private static final long MAX_TTL_SECONDS = 86_400;
+
     private static final long DEFAULT_LOCK_DELAY_MILLIS = 15_000;
-    private static final long MAX_LOCK_DELAY_MILLIS = 60_000;
 
     void addTo(WebRoutes routes) {
         String root = ConsulRoutes.ROOT + "/session";
-        routes.add("PUT", root + "/create", ConsulResponses.withErrorMapping(this::create))
+        routes.add("PUT", root + "/create", ConsulResponses.withJsonBody(this::create))
                 .add("PUT", root + "/destroy/{id}", ConsulResponses.withErrorMapping(this::destroy))
                 .add("PUT", root + "/renew/{id}", ConsulResponses.withErrorMapping(this::renew))
-                .add(
-                        "GET",
-                        root + "/info/{id}",
-                        ConsulResponses.withErrorMapping(
-                                request -> list(request, session -> session.id().equals(request.parameter("id")))))
+                .add("GET", root + "/info/{id}", ConsulResponses.withErrorMapping(this::info))
                 .add("GET", root + "/list", ConsulResponses.withErrorMapping(request -> list(request, any -> true)))
                 .add(
                         "GET",
@@ -41,7 +40,7 @@ record SessionRoutes(ConsulSessionStore sessions, BlockingReads reads) {
     private CompletionStage<WebResponse> create(WebRequest request) {
         JsonBody body = JsonBody.parse(request.body());
         long ttl = body.get("TTL").seconds();
-        if (ttl != 0 && (ttl < MIN_TTL_SECONDS || ttl > MAX_TTL_SECONDS)) {
+        if (ttl != 0 && (ttl < MIN_TTL_SECONDS || ConsulLimits.SESSION_TTL.isExceededBy(ttl))) {
             throw new WebException(
                     400, "Invalid Session TTL '" + body.get("TTL").text() + "', must be between [10s=24h0m0s]");
         }
@@ -49,6 +48,11 @@ record SessionRoutes(ConsulSessionStore sessions, BlockingReads reads) {
         if (!behavior.matches("|release|delete")) {
             throw new WebException(400, "Invalid Behavior setting '" + behavior + "'");
         }
+        ConsulResponses.check(
+                ConsulLimits.SESSION_NAME,
+                Math.max(
+                        body.get("Name").text().length(),
+                        body.get("Node").text().length()));
         return sessions.create(
                         request.caller(),
                         body.get("Name").text(),
@@ -67,7 +71,10 @@ record SessionRoutes(ConsulSessionStore sessions, BlockingReads reads) {
         }
         boolean isSeconds = body.json().isNumber() && body.json().asLong() < 1000;
         Duration delay = isSeconds ? Duration.ofSeconds(body.json().asLong()) : body.duration();
-        return Math.min(MAX_LOCK_DELAY_MILLIS, Math.max(0, delay.toMillis()));
+        if (delay.toSeconds() > ConsulLimits.LOCK_DELAY.max()) {
+            ConsulLimits.LOCK_DELAY.count();
+        }
+        return delay.isNegative() ? 0 : Math.min(ConsulLimits.LOCK_DELAY.max() * 1000, delay.toMillis());
     }
 
     private CompletionStage<WebResponse> renew(WebRequest request) {
@@ -82,17 +89,33 @@ record SessionRoutes(ConsulSessionStore sessions, BlockingReads reads) {
         return sessions.destroy(request.caller(), request.parameter("id")).thenApply(ConsulResponses::ofBoolean);
     }
 
+    private CompletionStage<WebResponse> info(WebRequest request) {
+        String id = request.parameter("id");
+        KeyRange range = KvLayout.prefixRange(KvLayout.SESSIONS);
+        return reads.respond(request, Need.reading(range), List.of(range), (store, empty) -> {
+            ConsulKvSnapshot snapshot = empty.readSession(store, id);
+            ConsulSession session = snapshot.session(id);
+            if (session == null && snapshot.modRevision(KvLayout.SESSIONS + id) != 0) {
+                throw new WebException(500, "the stored record of this session is malformed; destroy the session");
+            }
+            ArrayNode json = ConsulCatalogJson.array();
+            return new BlockingReads.IndexedResponse(
+                    ConsulResponses.json(session == null ? json : json.add(session.toApiJson())), snapshot.revision());
+        });
+    }
+
     private CompletionStage<WebResponse> list(WebRequest request, Predicate<ConsulSession> wanted) {
         KeyRange range = KvLayout.prefixRange(KvLayout.SESSIONS);
-        return reads.respond(
-                request,
-                Need.reading(range),
-                List.of(ConsulKvSnapshot.rangeRequest(range)),
-                List.of(range),
-                snapshot -> {
-                    ArrayNode json = ConsulCatalogJson.array();
-                    snapshot.sessions().stream().filter(wanted).forEach(session -> json.add(session.toApiJson()));
-                    return new BlockingReads.IndexedResponse(ConsulResponses.json(json), snapshot.revision());
-                });
+        return reads.respond(request, Need.reading(range), List.of(range), (store, empty) -> {
+            RangeCursor cursor = new RangeCursor(store, StoreOps.prefix(KvLayout.SESSIONS), empty.revision());
+            Stream<KeyValue> records = JsonStream.untilNull(cursor::next);
+            WebResponse response = ConsulResponses.json(JsonStream.array(records, (json, record) -> {
+                ConsulSession session = ConsulSession.parse(record);
+                if (session != null && wanted.test(session)) {
+                    json.writeTree(session.toApiJson());
+                }
+            }));
+            return new BlockingReads.IndexedResponse(response, empty.revision());
+        });
     }
 }

@@ -5,6 +5,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ChangeListener;
@@ -32,6 +33,13 @@ final class SharedWatches {
     SharedWatches(Replica replica, Worker worker) {
         this.replica = replica;
         this.worker = worker;
+    }
+
+    /** The heap that a watch of these ranges uses. Each query reserves it, because it may be the last to share it. */
+    static long heapBytes(List<KeyRange> ranges) {
+        return ranges.stream()
+                .mapToLong(range -> 768 + 6L * range.from().length)
+                .sum();
     }
 
     /** Reports that a key in {@code ranges} may have changed after a revision. */
@@ -67,6 +75,7 @@ final class SharedWatches {
         private final Set<Waiter<Boolean>> waiters = new HashSet<>();
         private final WatchKey watchKey;
         private final WatchStream stream;
+        private volatile boolean hasFired;
 
         Watcher(WatchKey watchKey, List<KeyRange> ranges) {
             this.watchKey = watchKey;
@@ -74,7 +83,8 @@ final class SharedWatches {
             ranges.forEach(range -> stream.create(WatchSpec.of(range, watchKey.from)));
         }
 
-        @Nullable Watcher remove(Waiter<Boolean> waiter) {
+        @Nullable
+        Watcher remove(Waiter<Boolean> waiter) {
             waiters.remove(waiter);
             if (!waiters.isEmpty()) {
                 return this;
@@ -85,11 +95,18 @@ final class SharedWatches {
 
         /** Hands off to the worker, so that the thread that delivers watch events is not delayed. */
         private void wakeAll() {
+            hasFired = true;
             worker.execute(() -> {
                 watchers.compute(watchKey, (same, present) -> present == this ? null : present);
                 stream.close();
                 waiters.forEach(waiter -> waiter.wake(true));
             });
+        }
+
+        /** One event is enough, so no more history is read while the worker is busy. */
+        @Override
+        public boolean isReady() {
+            return !hasFired;
         }
 
         @Override

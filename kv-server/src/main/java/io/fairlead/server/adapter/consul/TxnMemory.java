@@ -1,0 +1,70 @@
+package io.fairlead.server.adapter.consul;
+
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
+
+/**
+ * The memory of one attempt of a transaction: the records that it reads and the results that it returns. It is reserved
+ * before the transaction is proposed, so that a refusal leaves nothing applied.
+ *
+ * <p><b>Threads:</b> one at a time.
+ */
+final class TxnMemory implements AutoCloseable {
+    private static final int ITEM_OVERHEAD_BYTES = 400;
+    /** Records are read again at commit, and a response is copied as it grows. */
+    private static final int COPIES = 3;
+
+    private final MemoryBudget.Account account;
+    private final long maxBytes;
+    private long recordBytes;
+    private long resultBytes;
+
+    TxnMemory(MemoryBudget budget) {
+        account = budget.open(MemoryBudget.Use.RESPONSES);
+        maxBytes = budget.maxResponseBytes() / 2;
+    }
+
+    void addRecord(KeyValue record) {
+        recordBytes += ITEM_OVERHEAD_BYTES
+                + record.getSerializedSize()
+                + record.getKey().size();
+        reserve();
+    }
+
+    void addResult(long bytes) {
+        resultBytes += ITEM_OVERHEAD_BYTES + bytes;
+        reserve();
+    }
+
+    /** Starts to count the results again, within the memory that the earlier ones have reserved. */
+    void clearResults() {
+        resultBytes = 0;
+    }
+
+    /** Runs work on this data: at once if it is small, otherwise off the threads that others share. */
+    void execute(Runnable work) {
+        if (account.bytes() == 0) {
+            work.run();
+        } else {
+            WorkerPools.RENDER.execute(work);
+        }
+    }
+
+    private void reserve() {
+        long bytes = Math.max(recordBytes, resultBytes);
+        if (bytes > maxBytes) {
+            throw ConsulLimits.READ.tooLarge(
+                    LimitGroup.formatBytes(maxBytes >> 10 << 10) + "; use fewer keys at a time");
+        }
+        if (bytes > MemoryBudget.SMALL_BYTES && bytes * COPIES > account.bytes()) {
+            account.reserve(bytes * COPIES - account.bytes());
+        }
+    }
+
+    @Override
+    public void close() {
+        account.close();
+    }
+}

@@ -1,0 +1,144 @@
+package io.fairlead.server.adapter.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.fairlead.server.api.http.RequestFields;
+import io.fairlead.server.api.http.WebException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The parser and the limits of {@code ?filter=}. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class FilterExpressionTest {
+    private static final JsonNode ENTRY = JsonNodeFactory.instance.objectNode().put("ID", "web-1");
+
+    private record Query(String filter) implements RequestFields {
+        @Override
+        public @Nullable String get(String name) {
+            return filter;
+        }
+
+        @Override
+        public List<Map.Entry<String, String>> all() {
+            return List.of(Map.entry("filter", filter));
+        }
+    }
+
+    private static boolean matches(String filter) {
+        return FilterExpression.of(new Query(filter)).matches(ENTRY);
+    }
+
+    private static void assertRejected(String filter, String message) {
+        assertThatThrownBy(() -> matches(filter))
+                .isInstanceOf(WebException.class)
+                .hasMessageContaining(message);
+    }
+
+    private static Map.Entry<String, Boolean> randomFilter(Random random, int depth) {
+        if (depth == 0) {
+            List<Map.Entry<String, Boolean>> leaves = List.of(
+                    Map.entry("ID == \"web-1\"", true),
+                    Map.entry("ID is empty", false),
+                    Map.entry("web in ID", true),
+                    Map.entry("ID not matches `^w.{2}`", false),
+                    Map.entry("Meta[\"a\"] != b", true));
+            return leaves.get(random.nextInt(leaves.size()));
+        }
+        Map.Entry<String, Boolean> one = randomFilter(random, random.nextInt(depth));
+        Map.Entry<String, Boolean> other = randomFilter(random, depth - 1);
+        return switch (random.nextInt(3)) {
+            case 0 -> Map.entry("not " + one.getKey(), !one.getValue());
+            case 1 ->
+                Map.entry("(" + one.getKey() + " and " + other.getKey() + ")", one.getValue() && other.getValue());
+            default ->
+                Map.entry("(" + one.getKey() + " or " + other.getKey() + ")", one.getValue() || other.getValue());
+        };
+    }
+
+    @Test
+    void random_expressions_have_their_logical_value() {
+        Random random = new Random(1);
+        for (int i = 0; i < 300; i++) {
+            Map.Entry<String, Boolean> filter = randomFilter(random, 4);
+            assertThat(matches(filter.getKey())).as(filter.getKey()).isEqualTo(filter.getValue());
+        }
+    }
+
+    @Test
+    void random_text_is_evaluated_or_rejected_with_status_400() {
+        List<String> pieces = List.of(
+                "(",
+                ")",
+                "not ",
+                " or ",
+                "ID",
+                " == ",
+                " matches ",
+                "\"",
+                "`",
+                "\\",
+                "[",
+                "]",
+                ".",
+                "{999}",
+                "(?i)",
+                "*",
+                "|",
+                "-",
+                "\\Q",
+                "\\E",
+                "\\pL",
+                "\u1c80",
+                "\uffff");
+        Random random = new Random(2);
+        for (int i = 0; i < 2000; i++) {
+            String text = random.ints(random.nextInt(10), 0, pieces.size())
+                    .mapToObj(pieces::get)
+                    .collect(Collectors.joining());
+            String filter = i % 2 == 0 ? text : "ID matches `" + text + "`";
+            try {
+                assertThat(matches(filter)).isEqualTo(matches(filter));
+            } catch (WebException e) {
+                assertThat(e.status()).as(filter).isEqualTo(400);
+            }
+        }
+    }
+
+    @Test
+    void patterns_are_limited_together() {
+        String one = "ID matches `(a.){100}`";
+        assertThat(matches(one)).isFalse();
+        assertRejected(String.join(" or ", Collections.nCopies(20, one)), "consul_pattern_size");
+        assertRejected("ID matches `(a{999})\\Q\\E{999}`", "consul_pattern_size");
+        assertThat(matches("ID matches `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`"))
+                .isFalse();
+    }
+
+    @Test
+    void patterns_whose_case_folding_would_never_end_are_rejected() {
+        assertThat(matches("ID matches `(?i)^WEB-[0-9]`")).isTrue();
+        for (String pattern : List.of("(?i)\u1c80", "(?i)[a-\u2000]", "(?si:\\x{1c81})")) {
+            assertRejected("ID matches `" + pattern + "`", "ignores case");
+        }
+    }
+
+    @Test
+    void length_depth_and_effort_are_limited() {
+        assertRejected("ID == " + "a".repeat(40_000), "consul_filter_length");
+        assertRejected("not ".repeat(101) + "ID == a", "consul_filter_depth");
+        assertRejected("a.".repeat(101) + "a == a", "consul_filter_depth");
+        JsonNode large = JsonNodeFactory.instance.objectNode().put("ID", "a".repeat(100_000));
+        assertThatThrownBy(() ->
+                        FilterExpression.of(new Query("ID matches `a{999}b`")).matches(large))
+                .hasMessageContaining("consul_filter_steps");
+    }
+}
