@@ -62,17 +62,21 @@ final class BlockingQueries {
      * Responds to a request, after waiting for a change if it specifies an index.
      *
      * @param watched the ranges in which the content can change
+     * @param comparison where keys are compared after a timeout: inline if {@code read} ends on a reader of the store
      * @param read authorizes the caller and reads the content
      */
     CompletionStage<WebResponse> respond(
-            WebRequest request, List<KeyRange> watched, Function<Freshness, CompletionStage<Result>> read) {
+            WebRequest request,
+            List<KeyRange> watched,
+            Length comparison,
+            Function<Freshness, CompletionStage<Result>> read) {
         BlockingQueryOptions options = BlockingQueryOptions.of(request.query());
         long index = options.index();
         CompletionStage<Boolean> timedOut = index == 0
                 ? completedFuture(false)
                 : readBeforeWaiting(options, read).thenCompose(first -> timesOut(request, options, watched, first));
         return timedOut.thenCompose(isTimedOut -> read.apply(options.freshness())
-                .thenCompose(now -> (isTimedOut ? isUnchanged(watched, index, now) : completedFuture(false))
+                .thenCompose(now -> (isTimedOut ? isUnchanged(watched, index, now, comparison) : completedFuture(false))
                         .thenCompose(isSame -> now.withIndex(isSame ? index : now.index))));
     }
 
@@ -135,11 +139,12 @@ final class BlockingQueries {
     }
 
     /** A timeout does not prove this: a change can come between the timeout and the read, or the watch can lag. */
-    private CompletionStage<Boolean> isUnchanged(List<KeyRange> watched, long clientIndex, Result now) {
+    private CompletionStage<Boolean> isUnchanged(
+            List<KeyRange> watched, long clientIndex, Result now, Length comparison) {
         if (now.index <= clientIndex) {
             return completedFuture(true);
         }
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
+        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, comparison, store -> {
             try {
                 return watched.stream().allMatch(range -> hasSameKeys(store, range, clientIndex, now.revision));
             } catch (RefusedException e) {

@@ -34,6 +34,9 @@ record BlockingReads(Replica replica, KvLayout layout, BlockingQueries blockingQ
         return blockingQueries.respond(
                 request,
                 watched,
+                // A response that is already rendered must not wait in the readers' queue, where nothing accounts for
+                // it.
+                Length.SHORT,
                 freshness -> replica.read(
                         request.caller(),
                         need,

@@ -15,6 +15,7 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
@@ -120,6 +121,7 @@ final class ConsulCatalogRoutes {
         return ConsulResponses.withErrorMapping(request -> blockingQueries.respond(
                 request,
                 List.of(ALL),
+                Length.LONG,
                 freshness -> read(request, ALL, freshness, RegistrySnapshot::instances, renderer)));
     }
 
@@ -132,6 +134,7 @@ final class ConsulCatalogRoutes {
             return blockingQueries.respond(
                     request,
                     List.of(range),
+                    Length.LONG,
                     freshness -> read(
                             request,
                             range,

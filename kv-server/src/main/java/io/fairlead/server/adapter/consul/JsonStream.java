@@ -118,7 +118,7 @@ final class JsonStream {
                 : completedFuture(unsent.remove()));
     }
 
-    /** Writes the whole document on this thread, for a caller that has reserved the memory. */
+    /** Writes the whole document on this thread, if it has one entry or its memory is reserved. */
     HttpBody toWholeBody() {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         BodySource.Chunk slice;

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Serves the key-value and transaction endpoints, {@code /v1/kv} and {@code /v1/txn}. */
@@ -84,7 +85,7 @@ final class KvRoutes {
     private static BlockingReads.IndexedResponse findKey(ConsulKvSnapshot snapshot, RequestFields query, String name) {
         KeyState key = snapshot.key(name);
         return new BlockingReads.IndexedResponse(
-                key.exists() ? entriesResponse(query, Stream.of(key)) : WebResponse.empty(404),
+                key.exists() ? entriesResponse(query, Stream.of(key), JsonStream::toWholeBody) : WebResponse.empty(404),
                 key.exists() && key.lockIndex == 0 ? key.modifyIndex : snapshot.revision());
     }
 
@@ -101,12 +102,13 @@ final class KvRoutes {
             Stream<String> found = JsonStream.untilNull(() -> tree.nextName(separator));
             response = ConsulResponses.json(JsonStream.array(found, JsonGenerator::writeString));
         } else {
-            response = entriesResponse(query, JsonStream.untilNull(tree::nextKey));
+            response = entriesResponse(query, JsonStream.untilNull(tree::nextKey), JsonStream::toBody);
         }
         return new BlockingReads.IndexedResponse(response, empty.revision());
     }
 
-    private static WebResponse entriesResponse(RequestFields query, Stream<KeyState> keys) {
+    private static WebResponse entriesResponse(
+            RequestFields query, Stream<KeyState> keys, Function<JsonStream, HttpBody> toBody) {
         if (hasParameter(query, "raw")) {
             return WebResponse.of(
                             200,
@@ -114,7 +116,8 @@ final class KvRoutes {
                             HttpBody.of(keys.findFirst().orElseThrow().value.toByteArray()))
                     .withHeader("content-security-policy", "sandbox");
         }
-        return ConsulResponses.json(JsonStream.array(keys, (json, key) -> writeEntry(json, key, true, 0)));
+        JsonStream entries = new JsonStream(JsonStream.array(keys, (json, key) -> writeEntry(json, key, true, 0)));
+        return WebResponse.of(200, WebResponse.JSON, toBody.apply(entries));
     }
 
     /** Some clients misspell the parameter, and Consul accepts both spellings. */

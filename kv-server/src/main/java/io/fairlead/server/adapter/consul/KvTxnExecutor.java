@@ -56,18 +56,22 @@ final class KvTxnExecutor {
 
     private CompletionStage<ConsulKvSnapshot> read(
             Caller caller, List<KvOperation> operations, Freshness freshness, TxnMemory memory) {
-        operations.stream()
-                .filter(KvOperation::addsData)
-                .forEach(operation ->
-                        ConsulResponses.check(ConsulLimits.KEY, operation.key().length()));
-        Set<RangeRequest> ranges = ConsulKvSnapshot.requiredRanges(layout, operations);
-        return replica.read(
-                caller,
-                requiredPermissions(operations),
-                freshness,
-                Length.LONG,
-                store -> ConsulKvSnapshot.atNewest(
-                        store, layout, empty -> empty.read(store, ranges, memory::addRecord)));
+        // Within a stage, so that the caller releases the memory after any failure.
+        return completedFuture(operations).thenCompose(same -> {
+            operations.stream()
+                    .filter(KvOperation::addsData)
+                    .forEach(operation -> ConsulResponses.check(
+                            ConsulLimits.KEY, operation.key().length()));
+            memory.addKeys(operations);
+            Set<RangeRequest> ranges = ConsulKvSnapshot.requiredRanges(layout, operations);
+            return replica.read(
+                    caller,
+                    requiredPermissions(operations),
+                    freshness,
+                    Length.LONG,
+                    store -> ConsulKvSnapshot.atNewest(
+                            store, layout, empty -> empty.read(store, ranges, memory::addRecord)));
+        });
     }
 
     /** The permissions that the operations require: on their keys and sessions, but not on companion records. */

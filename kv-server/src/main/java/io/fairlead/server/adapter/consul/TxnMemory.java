@@ -4,6 +4,7 @@ import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
+import java.util.List;
 
 /**
  * The memory of one attempt of a transaction: the records that it reads and the results that it returns. It is reserved
@@ -15,6 +16,8 @@ final class TxnMemory implements AutoCloseable {
     private static final int ITEM_OVERHEAD_BYTES = 400;
     /** Records are read again at commit, and a response is copied as it grows. */
     private static final int COPIES = 3;
+    /** A transaction up to this size succeeds even if the budget is used up. */
+    private static final int UNRESERVED_BYTES = 8 << 10;
 
     private final MemoryBudget.Account account;
     private final long maxBytes;
@@ -33,6 +36,14 @@ final class TxnMemory implements AutoCloseable {
         reserve();
     }
 
+    /** Accounts for the keys of the operations, which are repeated for each companion record that is read or written. */
+    void addKeys(List<KvOperation> operations) {
+        recordBytes += operations.stream()
+                .mapToLong(operation -> 6L * operation.key().length())
+                .sum();
+        reserve();
+    }
+
     void addResult(long bytes) {
         resultBytes += ITEM_OVERHEAD_BYTES + bytes;
         reserve();
@@ -45,7 +56,7 @@ final class TxnMemory implements AutoCloseable {
 
     /** Runs work on this data: at once if it is small, otherwise off the threads that others share. */
     void execute(Runnable work) {
-        if (account.bytes() == 0) {
+        if (account.bytes() <= (long) COPIES * MemoryBudget.SMALL_BYTES) {
             work.run();
         } else {
             WorkerPools.RENDER.execute(work);
@@ -58,7 +69,7 @@ final class TxnMemory implements AutoCloseable {
             throw ConsulLimits.READ.tooLarge(
                     LimitGroup.formatBytes(maxBytes >> 10 << 10) + "; use fewer keys at a time");
         }
-        if (bytes > MemoryBudget.SMALL_BYTES && bytes * COPIES > account.bytes()) {
+        if (bytes > UNRESERVED_BYTES && bytes * COPIES > account.bytes()) {
             account.reserve(bytes * COPIES - account.bytes());
         }
     }

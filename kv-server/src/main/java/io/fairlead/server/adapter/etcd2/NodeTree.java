@@ -35,6 +35,8 @@ record NodeTree(KvStore store, long revision, MemoryBudget memory, MemoryBudget.
     /** A value is also part of a transaction or of its result, and of the response. */
     private static final int VALUE_COPIES = 3;
 
+    private static final int UNRESERVED_BYTES = 8 << 10;
+
     static Need readPermission(String path) {
         return (permissions, attached) -> permissions.mayRead(StoreOps.range(path + "/"))
                 && (path.isEmpty() || permissions.mayRead(KeyRange.of(path.getBytes(UTF_8))));
@@ -54,7 +56,7 @@ record NodeTree(KvStore store, long revision, MemoryBudget memory, MemoryBudget.
 
     /** Reserves the memory for data that the request keeps until it has responded, unless that is little. */
     void reserve(long bytes) {
-        if (bytes * VALUE_COPIES > MemoryBudget.SMALL_BYTES) {
+        if (bytes > UNRESERVED_BYTES) {
             account.reserve(bytes * VALUE_COPIES);
         }
     }
