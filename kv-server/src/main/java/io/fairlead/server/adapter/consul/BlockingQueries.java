@@ -20,6 +20,7 @@ import io.fairlead.server.replica.Replica.Length;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -88,6 +89,8 @@ final class BlockingQueries {
             Predicate<WebResponse> condition) {
         // Rendered at once, so that a waiting query retains only its response.
         record Rendered(WebResponse response, long revision) {}
+        // Reservations add up, and the response stays the same for as long as the query waits.
+        AtomicBoolean isReserved = new AtomicBoolean();
         return startPoll(request, BlockingQueryOptions.of(request.query()))
                 .readUntil(
                         () -> read.apply(Freshness.LINEARIZABLE)
@@ -95,9 +98,11 @@ final class BlockingQueries {
                                         .thenApply(response -> new Rendered(response, now.revision))),
                         now -> condition.test(now.response),
                         now -> {
-                            request.caller()
-                                    .reserveForWait(SharedWatches.heapBytes(watched)
-                                            + now.response.content().plain().length);
+                            if (!isReserved.getAndSet(true)) {
+                                request.caller()
+                                        .reserveForWait(SharedWatches.heapBytes(watched)
+                                                + now.response.content().plain().length);
+                            }
                             return watches.changesAfter(watched, now.revision);
                         })
                 .thenApply(Rendered::response);
