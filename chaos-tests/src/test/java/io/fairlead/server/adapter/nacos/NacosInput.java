@@ -8,12 +8,14 @@ import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebInput;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.registry.Instance;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** What clients of Nacos send. */
 public final class NacosInput {
@@ -38,15 +40,22 @@ public final class NacosInput {
                         "nacos: exports",
                         List.of(zip(metadata.getBytes(UTF_8))),
                         WebException.class,
-                        WebInput.only(input -> ExportZipParser.parse(input, "public"))),
+                        NacosInput::export),
                 Decoder.ofText(
-                        "nacos: metadata of exports",
-                        WebException.class,
-                        input -> {
-                            ExportZipParser.parse(zip(input), "public");
-                            return null;
-                        },
-                        metadata));
+                        "nacos: metadata of exports", WebException.class, input -> export(zip(input)), metadata));
+    }
+
+    /** An invalid document name is declared, too: the route responds to it with status 400. */
+    private static byte @Nullable [] export(byte[] zip) {
+        try {
+            ExportZipParser.parse(zip, "public");
+            return null;
+        } catch (ConfigException e) {
+            if (e.reason() != ConfigException.Reason.INVALID) {
+                throw e;
+            }
+            throw new WebException(400, String.valueOf(e.getMessage()));
+        }
     }
 
     private static Instance instance(byte[] input) {
