@@ -1,6 +1,7 @@
 package io.fairlead.chaos.input;
 
 import com.sun.management.ThreadMXBean;
+import io.fairlead.server.limits.LimitExceededException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -60,7 +61,8 @@ final class Trial {
         try {
             return decoder.reading().read(bytes.clone());
         } catch (Throwable e) {
-            if (decoder.refusal().isInstance(e)) {
+            // Every protocol translates an exceeded limit into an error of its own.
+            if (decoder.refusal().isInstance(e) || e instanceof LimitExceededException) {
                 return null;
             }
             throw failure("fails", e);
