@@ -42,7 +42,8 @@ final class ConfigListenerRegistry {
                     + "; the limit is " + MAX_DOCUMENTS_PER_REQUEST);
         }
         List<DataId> dataIds = List.copyOf(digests.keySet());
-        return center.read(reader.caller(), dataIds.stream().map(DataId::id).toList())
+        return center.readWithoutContent(
+                        reader.caller(), dataIds.stream().map(DataId::id).toList())
                 .thenApply(found -> new Comparison(
                         IntStream.range(0, dataIds.size())
                                 .filter(i -> !reader.selectVersion(found.get(i))
