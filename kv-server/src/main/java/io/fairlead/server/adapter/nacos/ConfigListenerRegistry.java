@@ -23,7 +23,6 @@ import java.util.stream.IntStream;
  * <p><b>Threads:</b> thread-safe; listeners run on the watch thread.
  */
 final class ConfigListenerRegistry {
-    private static final int MAX_DOCUMENTS_PER_REQUEST = 10_000;
 
     private final ConfigCenter center;
     private final Map<DocumentId, SharedWatch> watches = new ConcurrentHashMap<>();
@@ -35,12 +34,17 @@ final class ConfigListenerRegistry {
         this.center = center;
     }
 
+    /** Throws if a listen request names too many documents. */
+    static void checkCount(int documents) {
+        if (NacosLimits.LISTENED_DOCUMENTS.isExceededBy(documents)) {
+            throw new IllegalArgumentException("too many documents in one listen request; the limit "
+                    + NacosLimits.LISTENED_DOCUMENTS.name() + " is " + NacosLimits.LISTENED_DOCUMENTS.max());
+        }
+    }
+
     /** Compares digests; that of a missing document is empty. Requires read permission on all the documents. */
     CompletionStage<Comparison> compare(NacosConfigClient reader, Map<DataId, String> digests) {
-        if (digests.size() > MAX_DOCUMENTS_PER_REQUEST) {
-            throw new IllegalArgumentException("too many documents in one listen request: " + digests.size()
-                    + "; the limit is " + MAX_DOCUMENTS_PER_REQUEST);
-        }
+
         List<DataId> dataIds = List.copyOf(digests.keySet());
         return center.readWithoutContent(
                         reader.caller(), dataIds.stream().map(DataId::id).toList())

@@ -49,11 +49,11 @@ record ConfigRpcHandler(NacosConfigService documents, ConfigListenerRegistry lis
         JsonNode additions = request.json().path("additionMap");
         NacosConfigService.rejectEncrypted(additions.path("encryptedDataKey").asText(""));
         NacosConfigService.Publication publication = new NacosConfigService.Publication(
-                request.text("content"),
+                request.json().path("content").asText(""),
                 additions.path("type").asText(""),
                 request.text("casMd5"),
                 additions.path("betaIps").asText(""),
-                additions.path("tag").asText(""));
+                NacosLimits.checkField(additions.path("tag").asText("")));
         return documents
                 .publish(request.caller(), parseDataId(request.json()).id(), publication)
                 .thenApply(any -> NacosMessage.success("ConfigPublishResponse"));
@@ -67,10 +67,10 @@ record ConfigRpcHandler(NacosConfigService documents, ConfigListenerRegistry lis
 
     CompletionStage<NacosMessage> listen(NacosConnection connection, NacosGrpcRequest request) {
         Map<DataId, String> digests = new LinkedHashMap<>();
-        request.json()
-                .path("configListenContexts")
-                .forEach(context ->
-                        digests.put(parseDataId(context), context.path("md5").asText("")));
+        JsonNode contexts = request.json().path("configListenContexts");
+        ConfigListenerRegistry.checkCount(contexts.size());
+        contexts.forEach(
+                context -> digests.put(parseDataId(context), context.path("md5").asText("")));
         NacosMessage response = NacosMessage.success("ConfigChangeBatchListenResponse");
         ArrayNode changed = response.json().putArray("changedConfigs");
         if (!request.json().path("listen").asBoolean(true)) {
@@ -78,10 +78,10 @@ record ConfigRpcHandler(NacosConfigService documents, ConfigListenerRegistry lis
             return completedFuture(response);
         }
         return listeners.compare(request.reader(), digests).thenApply(comparison -> {
-            for (DataId one : digests.keySet()) {
-                connection.subscribe(
-                        one, listeners.add(one.id(), comparison.revision(), () -> pushChange(connection, one)));
-            }
+            connection.subscribeAll(
+                    digests.keySet(),
+                    DataId::listenerBytes,
+                    one -> listeners.add(one.id(), comparison.revision(), () -> pushChange(connection, one)));
             comparison.changed().forEach(one -> writeDataId(one, changed.addObject()));
             return response;
         });
@@ -90,7 +90,7 @@ record ConfigRpcHandler(NacosConfigService documents, ConfigListenerRegistry lis
     private static void pushChange(NacosConnection connection, DataId changed) {
         NacosMessage push = NacosMessage.push("ConfigChangeNotifyRequest");
         writeDataId(changed, push.json());
-        connection.push(changed, push);
+        connection.push(changed, push, () -> pushChange(connection, changed));
     }
 
     private static void writeDataId(DataId one, ObjectNode json) {

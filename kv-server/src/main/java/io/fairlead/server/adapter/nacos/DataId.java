@@ -4,6 +4,11 @@ import io.fairlead.server.service.configcenter.DocumentId;
 
 /** A document ID exactly as the client spelled it. Clients recognize only their own spelling in responses. */
 record DataId(String tenant, String group, String name) {
+    /** Estimates the heap of a listener of this document, with its store watch and a pending push. */
+    long listenerBytes() {
+        return 1_024 + 6L * (tenant.length() + group.length() + name.length());
+    }
+
     DocumentId id() {
         return new DocumentId(NacosServiceName.namespace(tenant), NacosServiceName.group(group), name);
     }

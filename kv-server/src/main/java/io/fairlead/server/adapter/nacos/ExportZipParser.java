@@ -2,115 +2,201 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.server.api.http.WebException;
-import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.Limit;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.CollectionEndEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 
 /**
- * Parses an export from the Nacos console: a zip of {@code GROUP/dataId} files. Newer exports list the types in
- * {@code .metadata.yml}.
+ * Reads an export from the Nacos console: a zip of {@code GROUP/dataId} files. Newer exports list the types in
+ * {@code .metadata.yml}. Only one file is unpacked at a time: {@link #parse} checks and lists all of them, and an
+ * instance then reads those that are published.
  */
 final class ExportZipParser {
     private static final String METADATA = ".metadata.yml";
-    private static final int MAX_BYTES = 32 << 20;
-    private static final int MAX_FILES = 10_000;
-    private static final int MAX_TEXT_BYTES = 700_000;
 
-    private ExportZipParser() {}
+    private final ZipInputStream zip;
+    private int position = -1;
+    private long unpackedBytes;
 
-    /** Returns all documents, or throws a {@link WebException} that names the problem. Slow. */
-    static Map<DocumentId, DocumentDraft> parse(byte[] zip, String namespace) {
-        Map<String, byte[]> files = unzip(zip);
+    /**
+     * A document of an export.
+     *
+     * @param position the index of its file in the archive
+     * @param type the type that the export states; empty if none
+     */
+    record Item(int position, DocumentId id, String type, String md5) {}
+
+    ExportZipParser(byte[] archive) {
+        zip = new ZipInputStream(new ByteArrayInputStream(archive));
+    }
+
+    /** Returns all documents in the order of their files, or throws a {@link WebException} that names the problem. */
+    static List<Item> parse(byte[] archive, String namespace) {
+        ExportZipParser parser = new ExportZipParser(archive);
+        try {
+            return parser.list(namespace);
+        } catch (LimitExceededException e) {
+            throw new WebException(413, e.getMessage());
+        } catch (ConfigException e) {
+            throw new WebException(400, String.valueOf(e.getMessage()));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new WebException(400, "cannot read the zip archive: " + e.getMessage());
+        } finally {
+            parser.close();
+        }
+    }
+
+    private List<Item> list(String namespace) throws IOException {
+        Map<DocumentId, Item> items = new LinkedHashMap<>();
         Map<String, String> types = new HashMap<>();
-        files.forEach((name, file) -> {
-            if (name.endsWith(METADATA)) {
-                readTypes(file, types);
-            }
-        });
-        Map<DocumentId, DocumentDraft> drafts = new LinkedHashMap<>();
-        files.forEach((name, file) -> {
+        long metadataBytes = 0;
+        for (ZipEntry entry = nextEntry(); entry != null; entry = nextEntry()) {
             // A repacked archive may have an enclosing folder and operating system files.
-            String[] parts = name.split("[/\\\\]", -1);
+            String[] parts = entry.getName().split("[/\\\\]", -1);
             String last = parts[parts.length - 1];
-            if (parts.length >= 2 && !last.matches("\\._.*|\\.DS_Store|\\.meta(data)?\\.yml|")) {
+            if (last.equals(METADATA)) {
+                byte[] file = read(NacosLimits.IMPORT_METADATA);
+                metadataBytes += file.length;
+                NacosLimits.IMPORT_METADATA.check(metadataBytes);
+                readTypes(file, types);
+            } else if (parts.length >= 2 && !last.matches("\\._.*|\\.DS_Store|\\.meta\\.yml|")) {
                 DocumentId id = new DocumentId(namespace, parts[parts.length - 2], last);
-                drafts.put(
+                items.remove(id);
+                items.put(
                         id,
-                        NacosConfigService.draft(
-                                id, types.getOrDefault(id.group() + "/" + last, ""), decodeText(name, file)));
+                        new Item(
+                                position,
+                                id,
+                                "",
+                                DocumentDraft.of(ContentType.TEXT, readText(id)).md5()));
+            } else {
+                unpackedBytes += zip.skip(NacosLimits.IMPORT_BYTES.max() - unpackedBytes + 1);
+                NacosLimits.IMPORT_BYTES.check(unpackedBytes);
             }
-        });
-        if (drafts.isEmpty()) {
+        }
+        if (items.isEmpty()) {
             throw new WebException(400, "invalid Nacos export: expected a zip archive with files named GROUP/dataId");
         }
-        return drafts;
+        return items.values().stream()
+                .map(item -> new Item(
+                        item.position,
+                        item.id,
+                        types.getOrDefault(item.id.group() + "/" + item.id.name(), ""),
+                        item.md5))
+                .toList();
+    }
+
+    /** Unpacks a document that {@link #parse} has listed. It must follow the one that was unpacked before. Slow. */
+    DocumentDraft draft(Item item) {
+        try {
+            while (position < item.position) {
+                nextEntry();
+            }
+            return NacosConfigService.draft(item.id, item.type, readText(item.id));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Frees the native memory of the decompressor. */
+    void close() {
+        try {
+            zip.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private @Nullable ZipEntry nextEntry() throws IOException {
+        ZipEntry entry = zip.getNextEntry();
+        if (entry != null) {
+            position++;
+            NacosLimits.IMPORT_FILES.check(position + 1L);
+        }
+        return entry;
+    }
+
+    private byte[] read(Limit limit) throws IOException {
+        byte[] file = zip.readNBytes(limit.maxInt() + 1);
+        limit.check(file.length);
+        unpackedBytes += file.length;
+        NacosLimits.IMPORT_BYTES.check(unpackedBytes);
+        return file;
     }
 
     /** Valid UTF-8 is preserved byte for byte, so that the digests that clients hold still match. */
-    private static String decodeText(String name, byte[] file) {
-        if (file.length > MAX_TEXT_BYTES) {
-            throw new WebException(413, name + " is larger than the limit of " + MAX_TEXT_BYTES + " bytes");
-        }
+    private String readText(DocumentId id) throws IOException {
         try {
+            byte[] file = read(NacosLimits.IMPORT_DOCUMENT);
             return ByteString.copyFrom(file).isValidUtf8()
                     ? new String(file, UTF_8)
                     : DocumentDraft.ofFile(ContentType.TEXT, file, "").content();
-        } catch (ConfigException e) {
-            throw new WebException(400, name + ": " + e.getMessage());
+        } catch (ConfigException | LimitExceededException e) {
+            throw new WebException(
+                    e instanceof ConfigException ? 400 : 413, id.group() + "/" + id.name() + ": " + e.getMessage());
         }
     }
 
-    private static Map<String, byte[]> unzip(byte[] zip) {
-        Map<String, byte[]> files = new LinkedHashMap<>();
-        int left = MAX_BYTES;
-        try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(zip))) {
-            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                byte[] file = in.readNBytes(left + 1);
-                left -= file.length;
-                if (left < 0 || files.size() == MAX_FILES) {
-                    throw new WebException(
-                            413,
-                            "export too large: the limit is " + MAX_FILES + " files and " + (MAX_BYTES >> 20)
-                                    + " MiB in total; export one group at a time");
-                }
-                files.put(entry.getName(), file);
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            throw new WebException(400, "cannot read the zip archive: " + e.getMessage());
-        }
-        return files;
-    }
-
+    /** Reads {@code metadata: [{group, dataId, type}]} by events, because a YAML tree is 100 times as large as its text. */
     private static void readTypes(byte[] file, Map<String, String> types) {
+        checkLines(file);
+        Map<String, String> fields = new HashMap<>();
+        String key = null;
+        int depth = 0;
         try {
-            LoaderOptions options = new LoaderOptions();
-            options.setMaxAliasesForCollections(0);
-            options.setAllowDuplicateKeys(false);
-            Object read = new Yaml(new SafeConstructor(options)).load(new ByteArrayInputStream(file));
-            JsonNode json = Json.MAPPER.valueToTree(read);
-            json.path("metadata")
-                    .forEach(one -> types.put(
-                            one.path("group").asText() + "/"
-                                    + one.path("dataId").asText(),
-                            one.path("type").asText("")));
-        } catch (YAMLException | IllegalArgumentException | ClassCastException e) {
+            for (Event event : new Yaml(new SafeConstructor(new LoaderOptions()))
+                    .parse(new StringReader(new String(file, UTF_8)))) {
+                if (event instanceof ScalarEvent scalar && depth == 3 && key == null) {
+                    key = scalar.getValue();
+                    continue;
+                }
+                if (event instanceof ScalarEvent scalar && key != null && key.matches("group|dataId|type")) {
+                    fields.put(key, scalar.getValue());
+                } else if (event instanceof CollectionStartEvent) {
+                    NacosLimits.IMPORT_METADATA_DEPTH.check(++depth);
+                } else if (event instanceof CollectionEndEvent && --depth == 2) {
+                    String type = fields.getOrDefault("type", "");
+                    types.put(fields.get("group") + "/" + fields.get("dataId"), type.matches("null|~") ? "" : type);
+                    NacosLimits.IMPORT_FILES.check(types.size());
+                    fields.clear();
+                }
+                key = null;
+            }
+        } catch (YAMLException | IllegalArgumentException e) {
             throw new WebException(400, "cannot parse " + METADATA + ": " + e.getMessage());
+        }
+    }
+
+    /** The time that the YAML scanner takes is quadratic in the length of a line. */
+    private static void checkLines(byte[] file) {
+        int length = 0;
+        for (byte each : file) {
+            length = each == '\n' ? 0 : length + 1;
+            NacosLimits.IMPORT_METADATA_LINE.check(length);
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringTokenizer;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
@@ -32,12 +33,18 @@ record LongPollHandler(ConfigListenerRegistry listeners) {
     }
 
     private CompletionStage<WebResponse> listen(NacosHttpRequest request) {
-        Map<DataId, String> digests = parseDigests(request.param("Listening-Configs"));
+        Map<DataId, String> digests = parseDigests(request.longParam("Listening-Configs"));
         long timeout = request.headers().number("Long-Pulling-Timeout", -1, 0, Long.MAX_VALUE);
         long waitMillis = request.headers().isEnabled("Long-Pulling-Timeout-No-Hangup")
                 ? 0
                 : Math.min(timeout - RESPONSE_MARGIN_MILLIS, MAX_WAIT_MILLIS);
         NacosConfigClient reader = request.reader();
+        if (waitMillis > 0) {
+            reader.caller()
+                    .reserveForWait(digests.keySet().stream()
+                            .mapToLong(DataId::listenerBytes)
+                            .sum());
+        }
         return LongPoll.start(reader.caller(), Duration.ofMillis(waitMillis))
                 .readUntil(
                         () -> listeners.compare(reader, digests),
@@ -61,14 +68,18 @@ record LongPollHandler(ConfigListenerRegistry listeners) {
     static Map<DataId, String> parseDigests(String input) {
         String text = input.contains(WORD_SEPARATOR) ? input : URLDecoder.decode(input, UTF_8); // Some encode it twice.
         Map<DataId, String> digests = new LinkedHashMap<>();
-        for (String line : text.split(LINE_SEPARATOR, 0)) {
-            String[] words = line.split(WORD_SEPARATOR, -1);
+        for (StringTokenizer lines = new StringTokenizer(text, LINE_SEPARATOR); lines.hasMoreTokens(); ) {
+            String[] words = lines.nextToken().split(WORD_SEPARATOR, 5);
             if (words.length < 3 || words.length > 4) {
                 throw new IllegalArgumentException("invalid probeModify");
             }
             digests.put(
                     new DataId(words.length == 4 ? words[3] : "", words[1], words[0]),
                     words[2].equals("null") ? "" : words[2]);
+            ConfigListenerRegistry.checkCount(digests.size());
+        }
+        if (text.isEmpty()) {
+            throw new IllegalArgumentException("invalid probeModify");
         }
         return digests;
     }

@@ -17,6 +17,7 @@ public final class NacosAdapter {
 
     private final Replica replica;
     private final Worker worker;
+    private final NacosAccess access;
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
     private final UdpPushService pushes;
@@ -28,12 +29,15 @@ public final class NacosAdapter {
     public NacosAdapter(Replica replica, Registry registry, ConfigCenter center, Worker worker) {
         this.replica = replica;
         this.worker = worker;
+        access = new NacosAccess(replica);
         catalog = new NacosCatalog(registry, new ServiceMetadataStore(replica));
-        subscribers = new ServiceSubscribers(catalog, worker);
-        pushes = new UdpPushService(subscribers);
-        documents = new NacosConfigService(center);
+        subscribers = new ServiceSubscribers(catalog, worker, replica.memory());
+        pushes = new UdpPushService(subscribers, replica.memory());
+        documents = new NacosConfigService(center, access);
         listeners = new ConfigListenerRegistry(center);
         grpcService = new NacosRpcs(
+                access,
+                replica.memory(),
                 new NamingRpcHandler(catalog, subscribers),
                 new ConfigRpcHandler(documents, listeners),
                 () -> replica.standing().hasLeader());
@@ -43,8 +47,8 @@ public final class NacosAdapter {
     /** Adds the RPCs and routes; {@code tokenTtl} is the lifetime of an access token. */
     public void addTo(Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
         grpcService.addTo(rpcs);
-        NacosHttpApi api = new NacosHttpApi(routes, new BasicAuthenticator(authenticator), false);
-        ZipImporter imports = new ZipImporter(documents.center());
+        NacosHttpApi api = new NacosHttpApi(routes, new BasicAuthenticator(authenticator), access, false);
+        ZipImporter imports = new ZipImporter(documents.center(), access, replica.memory());
         imports.addTo(routes);
         new NacosInstanceRoutes(catalog.registry(), catalog, pushes).addTo(api);
         new NacosServiceRoutes(catalog, subscribers).addTo(api);

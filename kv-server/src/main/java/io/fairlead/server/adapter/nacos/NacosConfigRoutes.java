@@ -8,17 +8,13 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.service.configcenter.DocumentId;
-import io.fairlead.server.service.configcenter.DocumentScope;
-import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** Nacos HTTP routes for configuration. */
 record NacosConfigRoutes(NacosConfigService documents, ZipImporter imports) {
@@ -57,7 +53,7 @@ record NacosConfigRoutes(NacosConfigService documents, ZipImporter imports) {
 
     private CompletionStage<WebResponse> get(NacosHttpRequest request) {
         if (!request.param("search").isEmpty()) {
-            return search(request).thenApply(NacosHttpApi::jsonResponse);
+            return new ConfigSearch(documents.center()).search(request);
         }
         if (request.booleanParam("beta")) {
             return documents
@@ -110,7 +106,7 @@ record NacosConfigRoutes(NacosConfigService documents, ZipImporter imports) {
                 requireNonNullElse(request.form().get("content"), ""),
                 request.param("type"),
                 request.header("casMd5"),
-                request.header("betaIps"),
+                request.longHeader("betaIps"),
                 request.param("tag"));
         return documents
                 .publish(request.caller(), request.documentId(), publication)
@@ -128,55 +124,15 @@ record NacosConfigRoutes(NacosConfigService documents, ZipImporter imports) {
                 .thenApply(any -> true);
     }
 
-    private CompletionStage<ObjectNode> search(NacosHttpRequest request) {
-        return documents
-                .center()
-                .list(request.caller(), new DocumentScope(request.namespace(), Optional.empty(), Optional.empty()))
-                .thenCompose(listing -> {
-                    List<DocumentId> found = listing.documents().stream()
-                            .map(DocumentSnapshot::id)
-                            .filter(id -> matchesWildcard(id.name(), request.param("dataId"))
-                                    && matchesWildcard(id.group(), request.param("group")))
-                            .toList();
-                    return documents
-                            .center()
-                            .read(request.caller(), request.page(found))
-                            .thenApply(snapshots -> page(
-                                    request,
-                                    found.size(),
-                                    snapshots.stream()
-                                            .filter(DocumentSnapshot::isPublished)
-                                            .map(one -> toJson(
-                                                    one.id(),
-                                                    one.requireDocument().current()))));
-                });
-    }
-
-    /** An asterisk matches any sequence of characters; an empty pattern matches every name. */
-    private static boolean matchesWildcard(String name, String pattern) {
-        String[] parts = pattern.split("\\*", -1);
-        if (parts.length == 1) {
-            return pattern.isEmpty() || name.equals(pattern);
-        }
-        int at = 0;
-        for (String part : parts) {
-            int found = name.indexOf(part, at);
-            if (found < 0) {
-                return false;
-            }
-            at = found + part.length();
-        }
-        return name.startsWith(parts[0]) && name.endsWith(parts[parts.length - 1]);
-    }
-
     private CompletionStage<ObjectNode> history(NacosHttpRequest request) {
         return documents
                 .center()
                 .history(request.caller(), request.documentId())
-                .thenApply(all -> page(
-                        request,
-                        all.size(),
-                        request.page(all).stream().map(version -> toJson(request.documentId(), version))));
+                .thenApply(all -> pageHead(request, all.size())
+                        .putPOJO(
+                                "pageItems",
+                                JsonRenderer.lazy(
+                                        request.page(all), version -> toJson(request.documentId(), version))));
     }
 
     private CompletionStage<ObjectNode> version(NacosHttpRequest request) {
@@ -205,15 +161,14 @@ record NacosConfigRoutes(NacosConfigService documents, ZipImporter imports) {
                                 .number()));
     }
 
-    private static ObjectNode page(NacosHttpRequest request, int count, Stream<ObjectNode> rows) {
+    static ObjectNode pageHead(NacosHttpRequest request, int count) {
         return NacosHttpApi.object()
                 .put("totalCount", count)
                 .put("pageNumber", request.pageNumber())
-                .put("pagesAvailable", (count + request.pageSize() - 1) / request.pageSize())
-                .putPOJO("pageItems", rows.toList());
+                .put("pagesAvailable", (count + request.pageSize() - 1) / request.pageSize());
     }
 
-    private static ObjectNode toJson(DocumentId id, DocumentVersion version) {
+    static ObjectNode toJson(DocumentId id, DocumentVersion version) {
         String time = Instant.ofEpochMilli(version.time()).toString();
         ObjectNode row = NacosHttpApi.object()
                 .put("id", Long.toString(version.number()))

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.UpdateQueues;
@@ -15,6 +17,7 @@ import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.Document;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
+import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import io.fairlead.server.service.configcenter.EditRequest;
@@ -28,9 +31,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Applies Nacos semantics to the config center, for both HTTP and gRPC clients. */
-record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) {
-    NacosConfigService(ConfigCenter center) {
-        this(center, new UpdateQueues<>());
+record NacosConfigService(ConfigCenter center, NacosAccess access, UpdateQueues<DocumentId> queues) {
+    NacosConfigService(ConfigCenter center, NacosAccess access) {
+        this(center, access, new UpdateQueues<>());
     }
 
     /** A publish request. All fields except the content may be empty. */
@@ -50,7 +53,11 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
         if (publication.content.isBlank()) {
             throw new IllegalArgumentException("content is blank");
         }
-        return update(id, () -> publishOnce(caller, id, publication));
+        NacosLimits.METADATA.check(publication.betaIps.length());
+        return access.requireWrite(caller, List.of(DocumentScope.of(id).range()))
+                .thenCompose(any -> WorkerPools.costly(
+                        publication.content.length(), () -> draft(id, publication.type, publication.content)))
+                .thenCompose(draft -> update(id, () -> publishOnce(caller, id, publication, draft)));
     }
 
     /** Retries a change after a conflict: in Nacos the last write wins, unless it names the content it replaces. */
@@ -66,21 +73,17 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
                                         : failedFuture(failure))));
     }
 
-    private CompletionStage<ChangeResult> publishOnce(Caller caller, DocumentId id, Publication publication) {
-        return center.read(caller, id)
-                .thenComposeAsync(
-                        found -> { // Validating large content is slow.
-                            boolean isGray = !publication.betaIps.isBlank() || !publication.tag.isBlank();
-                            EditRequest edit =
-                                    new EditRequest(caller, id, "", expectedVersion(found, isGray, publication.casMd5));
-                            DocumentDraft draft = draft(id, publication.type, publication.content);
-                            return isGray
-                                    ? center.releaseGray(
-                                            edit,
-                                            draft,
-                                            new GrayRule(splitList(publication.tag), splitList(publication.betaIps), 0))
-                                    : center.publish(edit, draft);
-                        });
+    private CompletionStage<ChangeResult> publishOnce(
+            Caller caller, DocumentId id, Publication publication, DocumentDraft draft) {
+        return center.read(caller, id).thenCompose(found -> {
+            boolean isGray = !publication.betaIps.isBlank() || !publication.tag.isBlank();
+            EditRequest edit = new EditRequest(caller, id, "", expectedVersion(found, isGray, publication.casMd5));
+
+            return isGray
+                    ? center.releaseGray(
+                            edit, draft, new GrayRule(splitList(publication.tag), splitList(publication.betaIps), 0))
+                    : center.publish(edit, draft);
+        });
     }
 
     /** Rejects encrypted content: the data key is not stored, so the content could never be decrypted. */
@@ -116,7 +119,7 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
         try {
             return DocumentDraft.of(
                     type.isEmpty() ? ContentType.fromDocumentName(id.name()) : ContentType.fromName(type), content);
-        } catch (ConfigException e) {
+        } catch (ConfigException | LimitExceededException e) {
             return DocumentDraft.of(ContentType.TEXT, content);
         }
     }

@@ -1,14 +1,14 @@
 package io.fairlead.server.adapter.nacos;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.protobuf.Any;
-import com.google.protobuf.ByteString;
 import io.fairlead.server.adapter.nacos.proto.Metadata;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.replica.Caller;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 
 /**
@@ -22,38 +22,67 @@ record NacosGrpcRequest(Metadata metadata, JsonNode json, Caller caller) {
     /**
      * Decodes a payload.
      *
-     * @throws IllegalArgumentException if the body is not JSON
+     * @throws IllegalArgumentException if the body is not JSON, or exceeds a limit
      */
     static NacosGrpcRequest of(Caller caller, Payload payload) {
         byte[] body = payload.getBody().getValue().toByteArray();
         try {
-            JsonNode json = Json.MAPPER.readTree(body.length == 0 ? new byte[] {'{', '}'} : body);
+            JsonNode json = RequestJson.parse(body.length == 0 ? new byte[] {'{', '}'} : body);
             Map<String, String> headers = payload.getMetadata().getHeadersMap();
             String token = headers.getOrDefault(
                     "accessToken", json.path("headers").path("accessToken").asText(""));
             return new NacosGrpcRequest(payload.getMetadata(), json, TokenCaller.of(caller, token));
         } catch (IOException e) {
-            throw new IllegalArgumentException("the body is not valid JSON: " + e.getMessage(), e);
+            // The parser's message may quote a token.
+            throw new IllegalArgumentException("the body is not valid JSON", e);
+        } catch (LimitExceededException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
-    static byte[] encode(NacosMessage message) {
-        try {
-            return Payload.newBuilder()
-                    .setMetadata(Metadata.newBuilder().setType(message.type()))
-                    .setBody(Any.newBuilder()
-                            .setValue(ByteString.copyFrom(Json.MAPPER.writeValueAsBytes(message.json()))))
-                    .build()
-                    .toByteArray();
+    /** Finds the token that some clients put into the body, without building a tree. Empty if there is none. */
+    static String tokenInBody(Payload payload) {
+        try (JsonParser parser =
+                Json.MAPPER.createParser(payload.getBody().getValue().newInput())) {
+            parser.nextToken();
+            return findField(parser, "headers") && findField(parser, "accessToken") ? parser.getValueAsString("") : "";
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot serialize the response", e);
+            return "";
         }
     }
 
-    /** Returns a string field; empty if it is missing or null. */
+    /** Advances from the start of an object to the value of a field. */
+    private static boolean findField(JsonParser parser, String wanted) throws IOException {
+        if (!parser.isExpectedStartObjectToken()) {
+            return false;
+        }
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            if (name.equals(wanted)) {
+                return true;
+            }
+            parser.skipChildren();
+        }
+        return false;
+    }
+
+    /** Estimates the heap of the parsed body, apart from its text. */
+    long treeBytes() {
+        return treeBytes(json);
+    }
+
+    private static long treeBytes(JsonNode node) {
+        long bytes = 96;
+        for (JsonNode child : node) {
+            bytes += treeBytes(child);
+        }
+        return bytes;
+    }
+
+    /** Returns a short string field; empty if it is missing or null. */
     String text(String field) {
         JsonNode value = json.path(field);
-        return value.isNull() ? "" : value.asText("");
+        return NacosLimits.checkField(value.isNull() ? "" : value.asText(""));
     }
 
     NacosConfigClient reader() {

@@ -4,15 +4,14 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.FormFields;
-import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebHandler;
-import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
@@ -23,12 +22,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Applies Nacos's HTTP conventions to routes: path prefixes, authentication, and result and error formats. */
-record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, boolean isOpen) {
+record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAccess access, boolean isOpen) {
     static final String ROOT = "/nacos";
+    static final String JSON = WebResponse.JSON + ";charset=UTF-8";
+
+    private static final int MAX_ERROR_CHARACTERS = 1_000;
 
     /** Returns a view that adds routes which need no credentials. */
     NacosHttpApi forEverybody() {
-        return new NacosHttpApi(routes, authenticator, true);
+        return new NacosHttpApi(routes, authenticator, access, true);
     }
 
     /** Adds a route. Routes of v1 are also served without {@code /nacos}, as gateways mount them. */
@@ -40,7 +42,9 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, boolean 
                         ? policy.withAccess(RoutePolicy.Access.EVERYBODY)
                         : policy.withAccess(RoutePolicy.Access.USERS_WITH_FORM_CREDENTIALS)
                                 .withToken(NacosHttpApi::findToken));
-        WebHandler webHandler = request -> completedFuture(request)
+        WebHandler webHandler = request -> NacosAccess.parse(
+                        request.body().plain().length,
+                        () -> new NacosHttpRequest(new FormFields(request), request.headers(), request.caller()))
                 .thenCompose(this::authenticate)
                 .thenCompose(handler)
                 .exceptionally(policy.errors());
@@ -77,7 +81,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, boolean 
     }
 
     static WebResponse jsonResponse(Object json) {
-        return WebResponse.of(200, WebResponse.JSON + ";charset=UTF-8", HttpBody.of(json.toString()));
+        return WebResponse.of(200, JSON, JsonRenderer.toBody(json));
     }
 
     private static @Nullable String findToken(RequestFields query, RequestFields headers) {
@@ -87,18 +91,18 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, boolean 
                 .orElse(null);
     }
 
-    private CompletionStage<NacosHttpRequest> authenticate(WebRequest request) {
-        NacosHttpRequest call = new NacosHttpRequest(new FormFields(request), request.headers(), request.caller());
+    private CompletionStage<NacosHttpRequest> authenticate(NacosHttpRequest call) {
         if (isOpen) {
             return completedFuture(call);
         }
-        String token = call.header("accessToken");
+        String token = call.longHeader("accessToken");
         boolean hasPassword = token.isEmpty() && call.form().get("username") != null;
         return (hasPassword
                         ? authenticator.authenticate(call.caller(), basicCredentials(call))
                         : completedFuture(token))
                 .thenApply(effectiveToken -> new NacosHttpRequest(
-                        call.form(), call.headers(), TokenCaller.of(call.caller(), effectiveToken)));
+                        call.form(), call.headers(), TokenCaller.of(call.caller(), effectiveToken)))
+                .thenCompose(known -> access.require(known.caller(), Need.USER).thenApply(any -> known));
     }
 
     static String basicCredentials(NacosHttpRequest call) {
@@ -121,10 +125,16 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, boolean 
         return status == 401 ? 403 : status;
     }
 
+    /** The text of a failure. It is cut, because a parser may quote its input. */
+    static String messageOf(Throwable cause) {
+        String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        return message.length() > MAX_ERROR_CHARACTERS ? message.substring(0, MAX_ERROR_CHARACTERS) + "..." : message;
+    }
+
     static WebResponse errorResponse(Throwable failure, boolean isPlain) {
         Throwable cause = Failures.unwrap(failure);
         int status = statusOf(cause);
-        String message = String.valueOf(cause.getMessage());
+        String message = messageOf(cause);
         int code = switch (status) {
             case 400 -> 10000;
             case 403 -> 10001;

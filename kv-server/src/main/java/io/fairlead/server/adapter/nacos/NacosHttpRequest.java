@@ -1,13 +1,17 @@
 package io.fairlead.server.adapter.nacos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.FormFields;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.DocumentId;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +20,11 @@ import java.util.List;
 record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller) {
     /** The first of these parameters that is present, or an empty string. Names differ between API versions. */
     String param(String... names) {
+        return NacosLimits.checkField(longParam(names));
+    }
+
+    /** Like {@link #param}, but of any length. */
+    String longParam(String... names) {
         return Arrays.stream(names)
                 .flatMap(name -> form.find(name).stream())
                 .findFirst()
@@ -23,11 +32,18 @@ record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller) {
     }
 
     String requiredParam(String name) {
-        return form.find(name).orElseThrow(() -> new WebException(400, "Param '" + name + "' is required."));
+        return form.find(name)
+                .map(NacosLimits::checkField)
+                .orElseThrow(() -> new WebException(400, "Param '" + name + "' is required."));
     }
 
     String header(String name) {
-        return headers.find(name).orElseGet(() -> param(name));
+        return NacosLimits.checkField(longHeader(name));
+    }
+
+    /** Like {@link #header}, but of any length. */
+    String longHeader(String name) {
+        return headers.find(name).orElseGet(() -> longParam(name));
     }
 
     boolean booleanParam(String name) {
@@ -44,12 +60,18 @@ record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller) {
 
     /** Parses a parameter that is a JSON object or has the form {@code a=1,b=2}. */
     ObjectNode objectParam(String name) {
-        String text = param(name);
+        String text = longParam(name);
+        NacosLimits.METADATA.check(text.length());
         if (text.startsWith("{")) {
             try {
-                return (ObjectNode) Json.MAPPER.readTree(text);
-            } catch (JsonProcessingException e) {
-                throw new WebException(400, "Param '" + name + "' is not valid JSON: " + e.getOriginalMessage());
+                return (ObjectNode) RequestJson.parse(text.getBytes(UTF_8));
+            } catch (IOException e) {
+                throw new WebException(
+                        400,
+                        "Param '" + name + "' is not valid JSON: "
+                                + (e instanceof JsonProcessingException syntax
+                                        ? syntax.getOriginalMessage()
+                                        : e.getMessage()));
             }
         }
         ObjectNode json = Json.MAPPER.createObjectNode();

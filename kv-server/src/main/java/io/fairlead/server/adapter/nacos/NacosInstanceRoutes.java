@@ -10,6 +10,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,7 +64,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         if (!request.param("weight").isEmpty()) {
             known.put("weight", request.doubleParam("weight"));
         }
-        if (!request.param("metadata").isEmpty()) {
+        if (!request.longParam("metadata").isEmpty()) {
             known.set("metadata", request.objectParam("metadata"));
         }
         return NacosInstanceMapper.fromJson(request.service(), known);
@@ -95,10 +96,18 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     private CompletionStage<Optional<RegisteredInstance>> find(NacosHttpRequest request, Freshness freshness) {
         Instance wanted = parseInstance(request, NacosHttpApi.object());
         return registry.snapshot(request.caller(), request.service().range(), freshness)
-                .thenApply(snapshot -> Optional.ofNullable(snapshot.find(wanted.key()))
-                        .or(() -> snapshot.instances(request.service().key()).stream()
-                                .filter(one -> NacosInstanceMapper.hasSameAddress(one.instance(), wanted))
-                                .findFirst()));
+                .thenCompose(snapshot -> {
+                    RegisteredInstance exact = snapshot.find(wanted.key());
+                    Collection<RegisteredInstance> all =
+                            snapshot.instances(request.service().key());
+                    return exact != null
+                            ? completedFuture(Optional.of(exact))
+                            : NacosCatalog.scan(
+                                    all.size(),
+                                    () -> all.stream()
+                                            .filter(one -> NacosInstanceMapper.hasSameAddress(one.instance(), wanted))
+                                            .findFirst());
+                });
     }
 
     private CompletionStage<RegisteredInstance> findOrThrow(NacosHttpRequest request, Freshness freshness) {
@@ -155,7 +164,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         if (!request.param("weight").isEmpty()) {
             updated = updated.withOverrides(set -> set.withWeight(requested.weight()));
         }
-        return request.param("metadata").isEmpty()
+        return request.longParam("metadata").isEmpty()
                 ? updated
                 : updated.withOverrides(set -> set.withMetadata(requested.metadata()));
     }

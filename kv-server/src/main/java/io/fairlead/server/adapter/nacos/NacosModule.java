@@ -5,6 +5,7 @@ import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
+import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.nacos.NacosRules;
 import java.util.List;
 
@@ -20,6 +21,11 @@ public final class NacosModule implements AdapterModule {
     @Override
     public List<Option> options() {
         return List.of(PORT);
+    }
+
+    @Override
+    public List<LimitGroup> limits() {
+        return List.of(NacosLimits.GROUP);
     }
 
     @Override

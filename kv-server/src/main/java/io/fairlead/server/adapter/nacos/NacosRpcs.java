@@ -2,13 +2,21 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.adapter.nacos.proto.Payload;
+import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Requests;
 import io.fairlead.server.rpc.Responses;
+import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +36,11 @@ final class NacosRpcs {
     private static final long PROBE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A parsed request up to this size is covered by what the transport charges for a call. */
+    private static final long SMALL_TREE_BYTES = 8 << 10;
+
+    private final NacosAccess access;
+    private final MemoryBudget memory;
     private final NamingRpcHandler naming;
     private final ConfigRpcHandler configs;
     private final BooleanSupplier hasLeader;
@@ -37,7 +50,18 @@ final class NacosRpcs {
     /** The number of consecutive ticks without a leader. */
     private volatile int leaderlessTicks;
 
-    NacosRpcs(NamingRpcHandler naming, ConfigRpcHandler configs, BooleanSupplier hasLeader) {
+    private interface Handler {
+        CompletionStage<NacosMessage> handle(NacosConnection connection, NacosGrpcRequest request);
+    }
+
+    NacosRpcs(
+            NacosAccess access,
+            MemoryBudget memory,
+            NamingRpcHandler naming,
+            ConfigRpcHandler configs,
+            BooleanSupplier hasLeader) {
+        this.access = access;
+        this.memory = memory;
         this.naming = naming;
         this.configs = configs;
         this.hasLeader = hasLeader;
@@ -55,43 +79,65 @@ final class NacosRpcs {
         rpcs.streaming("BiRequestStream/requestBiStream", empty, empty, ClientStream::new);
     }
 
-    /** The stream of one client. */
+    /** The stream of one client. Its messages carry no credentials, so they must be small. */
     private final class ClientStream implements Requests<Payload> {
         private final Caller caller;
-        private final NacosConnection connection;
+        private final Responses responses;
+        private @Nullable NacosConnection connection;
 
         ClientStream(Caller caller, Responses responses) {
             this.caller = caller;
-            this.connection = new NacosConnection(connectionId(caller), responses);
+            this.responses = responses;
         }
 
         @Override
         public void next(Payload payload) {
-            connection.recordActivity();
-            NacosGrpcRequest request = NacosGrpcRequest.of(caller, payload);
-            if (request.type().equals("ConnectionSetupRequest")) {
-                connections.put(caller.address(), connection);
-                if (request.json().path("abilityTable").isObject()) {
-                    NacosMessage ack = NacosMessage.push("SetupAckRequest");
-                    ack.json().putObject("abilityTable").put("supportPersistentInstanceByGrpc", true);
-                    connection.send(ack);
+            try {
+                NacosLimits.STREAM_MESSAGE.check(payload.getSerializedSize());
+                NacosGrpcRequest request = NacosGrpcRequest.of(caller, payload);
+                NacosConnection known = connection;
+                if (known != null) {
+                    known.recordActivity();
+                    known.acknowledge(request.text("requestId"));
+                } else if (request.type().equals("ConnectionSetupRequest")) {
+                    setUp(request);
                 }
-            } else {
-                connection.acknowledge(request.text("requestId"));
+            } catch (LimitExceededException e) {
+                responses.fail(new RpcError(Code.RESOURCE_EXHAUSTED, e.getMessage()));
+            } catch (IllegalArgumentException e) {
+                responses.fail(new RpcError(Code.INVALID_ARGUMENT, NacosHttpApi.messageOf(e)));
+            }
+        }
+
+        private void setUp(NacosGrpcRequest request) {
+            NacosConnection opened = new NacosConnection(connectionId(caller), responses, memory);
+            connection = opened;
+            NacosConnection replaced = connections.put(caller.address(), opened);
+            if (replaced != null) {
+                replaced.end(); // No request can reach it any more, and no tick would end it.
+            }
+            if (request.json().path("abilityTable").isObject()) {
+                NacosMessage ack = NacosMessage.push("SetupAckRequest");
+                ack.json().putObject("abilityTable").put("supportPersistentInstanceByGrpc", true);
+                responses.send(ack.encode());
             }
         }
 
         @Override
         public void end() {
-            connection.end();
+            responses.end();
         }
 
         @Override
         public void closed() {
-            connection.onClosed();
-            connections.remove(caller.address(), connection);
-            if (!isShuttingDown && !connection.isRedirected) {
-                naming.deregisterAll(connection);
+            NacosConnection known = connection;
+            if (known == null) {
+                return;
+            }
+            known.onClosed();
+            connections.remove(caller.address(), known);
+            if (!isShuttingDown && !known.isRedirected) {
+                naming.deregisterAll(known);
             }
         }
     }
@@ -104,24 +150,49 @@ final class NacosRpcs {
 
     private void handleUnary(Caller caller, Payload payload, Reply reply) {
         String type = payload.getMetadata().getType();
-        CompletionStage<NacosMessage> response;
-        try {
-            response = dispatch(NacosGrpcRequest.of(caller, payload), connections.get(caller.address()));
-        } catch (RuntimeException e) {
-            response = CompletableFuture.failedFuture(e);
-        }
-        var unused = response.exceptionally(failure -> errorResponse(type, Failures.unwrap(failure)))
-                .thenAccept(done -> reply.send(NacosGrpcRequest.encode(done)));
+        var unused = completedFuture(payload)
+                .thenCompose(same -> dispatch(caller, same))
+                .thenCompose(response -> send(response, caller, reply))
+                .exceptionally(failure -> {
+                    reply.send(NacosMessage.join(List.of(
+                            errorResponse(type, Failures.unwrap(failure)).encode())));
+                    return true;
+                });
     }
 
-    private CompletionStage<NacosMessage> dispatch(NacosGrpcRequest request, @Nullable NacosConnection connection) {
+    private CompletionStage<Boolean> send(NacosMessage response, Caller caller, Reply reply) {
+        byte[] small = JsonRenderer.renderIfSmall(response.json());
+        if (small != null) {
+            reply.send(NacosMessage.join(List.of(NacosMessage.frame(response.type(), List.of(small)))));
+            return completedFuture(true);
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (caller.isBehind()) {
+                        throw new WebException(503, "too many responses are unread; retry later");
+                    }
+                    byte[] message;
+                    try (MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES)) {
+                        List<byte[]> text = JsonRenderer.render(response.json(), memory, account);
+                        account.reserve(account.bytes());
+                        message = NacosMessage.join(List.of(NacosMessage.frame(response.type(), text)));
+                    }
+                    reply.send(message);
+                    return true;
+                },
+                WorkerPools.RENDER);
+    }
+
+    private CompletionStage<NacosMessage> dispatch(Caller caller, Payload payload) {
+        String type = payload.getMetadata().getType();
+        NacosConnection connection = connections.get(caller.address());
         if (isIsolated()) {
             return completedFuture(
                     NacosMessage.failure("ErrorResponse", NacosMessage.NOT_READY, "this member has no leader"));
         }
-        if (request.type().equals("ServerCheckRequest")) {
+        if (type.equals("ServerCheckRequest")) {
             NacosMessage response =
-                    NacosMessage.success("ServerCheckResponse").with("connectionId", connectionId(request.caller()));
+                    NacosMessage.success("ServerCheckResponse").with("connectionId", connectionId(caller));
             response.json().put("supportAbilityNegotiation", true);
             return CompletableFuture.completedFuture(response);
         }
@@ -130,21 +201,50 @@ final class NacosRpcs {
                     NacosMessage.failure("ErrorResponse", NacosMessage.UNREGISTERED, "Connection is unregistered."));
         }
         connection.recordActivity();
-        return switch (request.type()) {
-            case "HealthCheckRequest" -> CompletableFuture.completedFuture(NacosMessage.success("HealthCheckResponse"));
-            case "InstanceRequest" -> naming.register(connection, request, false);
-            case "PersistentInstanceRequest" -> naming.register(connection, request, true);
-            case "BatchInstanceRequest" -> naming.registerAll(connection, request);
-            case "SubscribeServiceRequest" -> naming.subscribe(connection, request);
-            case "ServiceQueryRequest" -> naming.query(request);
-            case "ServiceListRequest" -> naming.list(request);
-            case "ConfigQueryRequest" -> configs.query(request);
-            case "ConfigPublishRequest" -> configs.publish(request);
-            case "ConfigRemoveRequest" -> configs.remove(request);
-            case "ConfigBatchListenRequest" -> configs.listen(connection, request);
-            default ->
-                CompletableFuture.completedFuture(
-                        NacosMessage.failure("ErrorResponse", NacosMessage.UNKNOWN_TYPE, "RequestHandler Not Found"));
+        if (type.equals("HealthCheckRequest")) {
+            return completedFuture(NacosMessage.success("HealthCheckResponse"));
+        }
+        Handler handler = handlerOf(type);
+        if (handler == null) {
+            return completedFuture(
+                    NacosMessage.failure("ErrorResponse", NacosMessage.UNKNOWN_TYPE, "RequestHandler Not Found"));
+        }
+        int size = payload.getBody().getValue().size();
+        MemoryBudget.Account account = memory.open(MemoryBudget.Use.REQUESTS);
+        return authenticate(caller, payload)
+                .thenCompose(any -> NacosAccess.parse(size, () -> NacosGrpcRequest.of(caller, payload)))
+                .thenCompose(request -> {
+                    long treeBytes = request.treeBytes();
+                    if (treeBytes > SMALL_TREE_BYTES) {
+                        account.reserve(treeBytes);
+                    }
+                    return handler.handle(connection, request);
+                })
+                .whenComplete((response, failure) -> account.close());
+    }
+
+    private CompletionStage<Boolean> authenticate(Caller caller, Payload payload) {
+        String token = payload.getMetadata().getHeadersOrDefault("accessToken", "");
+        if (!token.isEmpty() || access.replica().allows(caller, Need.USER)) {
+            return access.require(TokenCaller.of(caller, token), Need.USER);
+        }
+        return NacosAccess.parse(payload.getBody().getValue().size(), () -> NacosGrpcRequest.tokenInBody(payload))
+                .thenCompose(inBody -> access.require(TokenCaller.of(caller, inBody), Need.USER));
+    }
+
+    private @Nullable Handler handlerOf(String type) {
+        return switch (type) {
+            case "InstanceRequest" -> (connection, request) -> naming.register(connection, request, false);
+            case "PersistentInstanceRequest" -> (connection, request) -> naming.register(connection, request, true);
+            case "BatchInstanceRequest" -> naming::registerAll;
+            case "SubscribeServiceRequest" -> naming::subscribe;
+            case "ServiceQueryRequest" -> (connection, request) -> naming.query(request);
+            case "ServiceListRequest" -> (connection, request) -> naming.list(request);
+            case "ConfigQueryRequest" -> (connection, request) -> configs.query(request);
+            case "ConfigPublishRequest" -> (connection, request) -> configs.publish(request);
+            case "ConfigRemoveRequest" -> (connection, request) -> configs.remove(request);
+            case "ConfigBatchListenRequest" -> configs::listen;
+            default -> null;
         };
     }
 
@@ -155,8 +255,7 @@ final class NacosRpcs {
                 : type.equals("ConfigBatchListenRequest")
                         ? "ConfigChangeBatchListenResponse"
                         : type.replaceFirst("Request$", "Response").replace("PersistentInstance", "Instance");
-        String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        return NacosMessage.failure(expected, NacosHttpApi.statusOf(cause), message);
+        return NacosMessage.failure(expected, NacosHttpApi.statusOf(cause), NacosHttpApi.messageOf(cause));
     }
 
     // ------------------------------------------------------------------------------------------------ connections
@@ -180,7 +279,7 @@ final class NacosRpcs {
                 continue;
             }
             if (idleNanos > PROBE_AFTER_NANOS) {
-                connection.push(connection, NacosMessage.push("ClientDetectionRequest"));
+                connection.push(connection, NacosMessage.push("ClientDetectionRequest"), () -> {});
             }
             naming.renew(connection);
             connection.resendUnacknowledged();

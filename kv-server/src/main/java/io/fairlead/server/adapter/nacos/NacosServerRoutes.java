@@ -110,17 +110,17 @@ record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter cen
 
     private CompletionStage<ObjectNode> listNamespaces(NacosHttpRequest request) {
         return center.namespaces(request.caller())
-                .thenCombine(
-                        catalog.registry().snapshot(request.caller(), InstanceKey.all(), Freshness.LINEARIZABLE),
-                        (ofDocuments, snapshot) -> {
+                .thenCompose(ofDocuments -> catalog.registry()
+                        .snapshot(request.caller(), InstanceKey.all(), Freshness.LINEARIZABLE)
+                        .thenCompose(snapshot -> NacosCatalog.scan(snapshot.size(), () -> {
                             Set<String> used = new HashSet<>(ofDocuments);
                             used.add(InstanceKey.DEFAULT_NAMESPACE);
                             snapshot.services()
                                     .forEach(service -> used.add(service.key().namespace()));
                             return used;
-                        })
+                        })))
                 .thenCompose(used -> catalog.metadataStore()
-                        .list(ServiceMetadataStore.NAMESPACES)
+                        .namespaces(request.caller())
                         .thenApply(declared -> {
                             Map<String, ObjectNode> all = new TreeMap<>();
                             Stream.concat(used.stream().map(id -> namespaceJson(id, id)), declared.stream())

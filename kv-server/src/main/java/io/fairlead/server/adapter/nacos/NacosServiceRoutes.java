@@ -1,8 +1,8 @@
 package io.fairlead.server.adapter.nacos;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Instance;
@@ -53,7 +53,7 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) 
         return instancesOf(request)
                 .thenCompose(instances -> catalog.metadataStore()
                         .get(service.key())
-                        .thenApply(declared -> {
+                        .thenCompose(declared -> NacosCatalog.scan(instances.size(), () -> {
                             if (declared.isEmpty() && instances.isEmpty()) {
                                 throw new WebException(
                                         400,
@@ -67,16 +67,19 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) 
                                     .put("protectThreshold", 0.0);
                             json.putObject("metadata");
                             json.putObject("selector").put("type", "none");
-                            ArrayNode clusters = json.putArray("clusters");
-                            instances.stream()
+                            List<String> clusters = instances.stream()
                                     .map(one -> NacosInstanceMapper.cluster(one.instance()))
                                     .distinct()
-                                    .forEach(name -> clusters.addObject()
-                                            .put("name", name)
-                                            .putObject("healthChecker")
-                                            .put("type", "NONE"));
+                                    .toList();
+                            json.putPOJO("clusters", JsonRenderer.lazy(clusters, NacosServiceRoutes::clusterJson));
                             return json.setAll(declared);
-                        }));
+                        })));
+    }
+
+    private static ObjectNode clusterJson(String name) {
+        ObjectNode json = NacosHttpApi.object().put("name", name);
+        json.putObject("healthChecker").put("type", "NONE");
+        return json;
     }
 
     private CompletionStage<String> remove(NacosHttpRequest request) {
@@ -101,7 +104,7 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) 
             NacosHttpRequest request, String field, Collection<T> all, Function<T, Object> view) {
         return NacosHttpApi.object()
                 .put("count", all.size())
-                .putPOJO(field, request.page(all).stream().map(view).toList());
+                .putPOJO(field, JsonRenderer.lazy(request.page(all), view));
     }
 
     private CompletionStage<ObjectNode> listNames(NacosHttpRequest request, String field) {
@@ -126,13 +129,18 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) 
     }
 
     private CompletionStage<ObjectNode> listSummaries(NacosHttpRequest request) {
+        String namespace = request.namespace();
+        String name = request.param("serviceNameParam");
+        String group = request.param("groupNameParam");
         return catalog.registry()
-                .snapshot(request.caller(), InstanceKey.ofNamespace(request.namespace()), Freshness.LINEARIZABLE)
-                .thenApply(snapshot -> snapshot.services().stream()
-                        .filter(service -> service.key().namespace().equals(request.namespace())
-                                && service.name().contains(request.param("serviceNameParam"))
-                                && service.key().group().contains(request.param("groupNameParam")))
-                        .toList())
+                .snapshot(request.caller(), InstanceKey.ofNamespace(namespace), Freshness.LINEARIZABLE)
+                .thenApplyAsync(
+                        snapshot -> snapshot.services().stream()
+                                .filter(service -> service.key().namespace().equals(namespace)
+                                        && service.name().contains(name)
+                                        && service.key().group().contains(group))
+                                .toList(),
+                        WorkerPools.RENDER) // A summary visits all instances of its service.
                 .thenApply(services -> page(request, "serviceList", services, NacosServiceRoutes::summary));
     }
 
@@ -158,14 +166,17 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) 
 
     private CompletionStage<ObjectNode> listInstances(NacosHttpRequest request) {
         String cluster = request.param("clusterName");
+        NacosServiceName service = request.service();
         return instancesOf(request)
-                .thenApply(all -> page(
-                        request,
-                        "list",
-                        all.stream()
-                                .filter(one -> cluster.isEmpty()
-                                        || cluster.equals(NacosInstanceMapper.cluster(one.instance())))
-                                .toList(),
-                        one -> NacosInstanceMapper.toJson(one, request.service())));
+                .thenCompose(all -> NacosCatalog.scan(
+                        all.size(),
+                        () -> page(
+                                request,
+                                "list",
+                                all.stream()
+                                        .filter(one -> cluster.isEmpty()
+                                                || cluster.equals(NacosInstanceMapper.cluster(one.instance())))
+                                        .toList(),
+                                one -> NacosInstanceMapper.toJson(one, service))));
     }
 }

@@ -3,15 +3,14 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.fairlead.server.adapter.nacos.ServiceSubscribers.Subscriber;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.ServiceKey;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +55,9 @@ final class NamingRpcHandler {
     }
 
     CompletionStage<NacosMessage> registerAll(NacosConnection connection, NacosGrpcRequest request) {
-        return replace(connection, request, request.json().path("instances"))
+        JsonNode instances = request.json().path("instances");
+        NacosLimits.BATCH_INSTANCES.check(instances.size());
+        return replace(connection, request, instances)
                 .thenApply(any -> NacosMessage.success("BatchInstanceResponse").with("type", request.text("type")));
     }
 
@@ -82,17 +83,45 @@ final class NamingRpcHandler {
                                     connection.id()))
                             .build());
         }
-        return connection.runSequentially(() -> allOf(wanted.values().stream()
-                        .map(instance -> registry.register(request.caller(), instance)
-                                .thenAccept(any -> connection.instances.put(instance.key(), instance))))
-                .thenCompose(none -> allOf(connection.instances.keySet().stream()
-                        .filter(key -> ServiceKey.of(key).equals(service.key()) && !wanted.containsKey(key))
-                        .map(key -> registry.disconnect(
-                                        request.caller(),
-                                        key,
-                                        "deregistered by its client",
-                                        found -> isOwnedBy(connection, found))
-                                .thenAccept(any -> connection.instances.remove(key))))));
+        Caller caller = request.caller();
+        return connection.update(
+                wanted.values(),
+                () -> registerAllOrNone(connection, caller, wanted.values())
+                        .thenCompose(none -> deregister(
+                                connection,
+                                caller,
+                                connection.instances().keySet().stream()
+                                        .filter(key -> ServiceKey.of(key).equals(service.key())
+                                                && !wanted.containsKey(key)))));
+    }
+
+    /** The instances are separate writes. If one is refused, those that the batch has added are removed again. */
+    private CompletionStage<Void> registerAllOrNone(
+            NacosConnection connection, Caller caller, Collection<Instance> batch) {
+        List<InstanceKey> added = batch.stream()
+                .map(Instance::key)
+                .filter(key -> !connection.instances().containsKey(key))
+                .toList();
+        return allOf(batch.stream()
+                        .map(instance -> completedFuture(instance)
+                                .thenCompose(same -> registry.register(caller, same))
+                                .thenAccept(any -> connection.keep(instance))))
+                .exceptionallyCompose(failure -> {
+                    List<InstanceKey> registered = added.stream()
+                            .filter(connection.instances()::containsKey)
+                            .toList();
+                    // As the server, because the refusal may have been the caller's rate limit.
+                    return deregister(connection, Caller.SERVER, registered.stream())
+                            .whenComplete((none, notRemoved) -> registered.forEach(connection::forget))
+                            .handle((none, notRemoved) -> failure)
+                            .thenCompose(CompletableFuture::failedFuture);
+                });
+    }
+
+    private CompletionStage<Void> deregister(NacosConnection connection, Caller caller, Stream<InstanceKey> keys) {
+        return allOf(keys.map(key -> registry.disconnect(
+                        caller, key, "deregistered by its client", found -> isOwnedBy(connection, found))
+                .thenAccept(any -> connection.forget(key))));
     }
 
     private static CompletionStage<Void> allOf(Stream<CompletionStage<?>> stages) {
@@ -102,20 +131,22 @@ final class NamingRpcHandler {
 
     /** Renews the connection's instances, and re-registers any that expired while there was no leader. */
     void renew(NacosConnection connection) {
-        for (InstanceKey key : connection.instances.keySet()) {
+        for (InstanceKey key : connection.instances().keySet()) {
             var unused = registry.renew(Caller.SERVER, key)
                     .thenCompose(exists -> exists
                             ? completedFuture(null)
-                            : connection.runSequentially(() ->
-                                    allOf(Stream.ofNullable(connection.isClosed ? null : connection.instances.get(key))
-                                            .map(instance -> registry.register(
-                                                    Caller.SERVER, key, found -> found == null ? instance : null)))));
+                            : connection.runSequentially(() -> allOf(Stream.ofNullable(
+                                            connection.isClosed
+                                                    ? null
+                                                    : connection.instances().get(key))
+                                    .map(instance -> registry.register(
+                                            Caller.SERVER, key, found -> found == null ? instance : null)))));
         }
     }
 
     /** Deregisters the instances of a closed connection, except those re-registered on another connection. */
     void deregisterAll(NacosConnection connection) {
-        var unused = connection.runSequentially(() -> allOf(connection.instances.keySet().stream()
+        var unused = connection.runSequentially(() -> allOf(connection.instances().keySet().stream()
                 .map(key -> registry.disconnect(
                         Caller.SERVER, key, "Nacos client connection closed", found -> isOwnedBy(connection, found)))));
     }
@@ -149,9 +180,14 @@ final class NamingRpcHandler {
                         NacosServiceName.group(request.text("groupName")))
                 .thenApply(names -> {
                     NacosMessage response = NacosMessage.success("ServiceListResponse");
-                    ArrayNode serviceNames =
-                            response.json().put("count", names.size()).putArray("serviceNames");
-                    names.stream().skip((page - 1L) * size).limit(size).forEach(serviceNames::add);
+                    response.json()
+                            .put("count", names.size())
+                            .putPOJO(
+                                    "serviceNames",
+                                    names.stream()
+                                            .skip((page - 1L) * size)
+                                            .limit(size)
+                                            .toList());
                     return response;
                 });
     }
@@ -160,12 +196,12 @@ final class NamingRpcHandler {
         ServiceQuery lookup = new ServiceQuery(service(request), request.text("clusters"), false, false);
         return catalog.find(request.caller(), lookup).thenApply(info -> {
             if (request.json().path("subscribe").asBoolean(true)) {
-                Subscriber subscriber = new Subscriber(
-                        lookup,
-                        request.caller().address(),
-                        now -> connection.push(lookup, changeNotification(lookup.service(), now)));
-                subscribers.add(subscriber);
-                connection.subscribe(lookup, () -> subscribers.remove(subscriber));
+                connection.subscribeAll(List.of(lookup), ServiceQuery::subscriptionBytes, same -> {
+                    Subscriber subscriber =
+                            new GrpcSubscriber(lookup, request.caller().address(), connection);
+                    subscribers.add(subscriber);
+                    return () -> subscribers.remove(subscriber);
+                });
             } else {
                 connection.unsubscribe(lookup);
             }
@@ -173,12 +209,34 @@ final class NamingRpcHandler {
         });
     }
 
-    private static NacosMessage changeNotification(NacosServiceName service, String info) {
-        NacosMessage push = NacosMessage.push("NotifySubscriberRequest")
-                .with("namespace", service.namespace())
-                .with("serviceName", service.name())
-                .with("groupName", service.group());
-        push.json().putRawValue("serviceInfo", new RawValue(info));
-        return push;
+    private final class GrpcSubscriber extends Subscriber {
+        private final NacosConnection connection;
+
+        GrpcSubscriber(ServiceQuery lookup, String address, NacosConnection connection) {
+            super(lookup, address);
+            this.connection = connection;
+        }
+
+        @Override
+        boolean isReady() {
+            return connection.isReading();
+        }
+
+        @Override
+        void push(List<byte[]> serviceInfo) {
+            NacosMessage push = NacosMessage.push("NotifySubscriberRequest")
+                    .with("namespace", lookup.service().namespace())
+                    .with("serviceName", lookup.service().name())
+                    .with("groupName", lookup.service().group());
+            connection.push(
+                    lookup,
+                    requestId -> push.with("requestId", requestId).encodeWith("serviceInfo", serviceInfo),
+                    () -> subscribers.resend(this));
+        }
+
+        @Override
+        void skip() {
+            connection.postpone(lookup, () -> subscribers.resend(this));
+        }
     }
 }

@@ -1,21 +1,28 @@
 package io.fairlead.server.adapter.nacos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.MalformedRecords;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ChangeListener;
+import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -23,10 +30,13 @@ import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the metadata that Nacos users set on services and namespaces. It is optional: a service or namespace exists as
@@ -36,13 +46,16 @@ final class ServiceMetadataStore {
     private static final String SERVICES = "@sys/nacos/services/";
     static final String NAMESPACES = "@sys/nacos/namespaces/";
 
+    private static final int BYTES_PER_SCAN = 256 << 10;
+    private static final int MAX_FIELDS = 32;
+
     private final Replica replica;
 
     ServiceMetadataStore(Replica replica) {
         this.replica = replica;
     }
 
-    static String groupPrefix(String namespace, String group) {
+    private static String groupPrefix(String namespace, String group) {
         return SERVICES + URLEncoder.encode(namespace, UTF_8) + "/" + URLEncoder.encode(group, UTF_8) + "/";
     }
 
@@ -81,37 +94,151 @@ final class ServiceMetadataStore {
      * service first, which authorizes the client and makes this read at least as fresh.
      */
     CompletionStage<ObjectNode> get(ServiceKey service) {
-        return read(StoreOps.key(serviceKey(service)), Length.SHORT)
-                .thenApply(found -> found.isEmpty() ? Json.MAPPER.createObjectNode() : found.get(0));
+        return readService(service, entry -> {
+            parseService(entry);
+            try {
+                return (ObjectNode) RequestJson.parse(entry.getValue().toByteArray());
+            } catch (IOException e) {
+                throw new IllegalArgumentException("not valid JSON", e);
+            }
+        });
     }
 
     CompletionStage<Double> protectThreshold(ServiceKey service) {
-        return get(service).thenApply(json -> json.path("protectThreshold").asDouble(0));
+        return readService(service, ServiceMetadataStore::parseService)
+                .thenApply(json -> json.path("protectThreshold").asDouble(0));
     }
 
-    CompletionStage<List<ObjectNode>> list(String prefix) {
-        return read(StoreOps.prefix(prefix), Length.LONG);
+    private CompletionStage<ObjectNode> readService(ServiceKey service, Function<KeyValue, ObjectNode> parser) {
+        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> {
+            List<KeyValue> found =
+                    StoreOps.read(store, StoreOps.key(serviceKey(service))).getKvsList();
+            ObjectNode json =
+                    found.isEmpty() ? null : MalformedRecords.parseOrSkip("Nacos service", found.get(0), parser);
+            return json == null ? Json.MAPPER.createObjectNode() : json;
+        });
     }
 
-    private CompletionStage<List<ObjectNode>> read(RangeRequest.Builder range, Length length) {
-        return replica.read(
-                Caller.SERVER,
-                Need.NOTHING,
-                Freshness.LOCAL,
-                length,
-                store -> StoreOps.read(store, range).getKvsList().stream()
-                        .flatMap(ServiceMetadataStore::parse)
-                        .toList());
+    /** The services of a group that were created explicitly. Like {@link #get}, this checks no permission. */
+    CompletionStage<List<String>> serviceNames(Caller caller, String namespace, String group) {
+        return list(
+                caller,
+                groupPrefix(namespace, group),
+                "Nacos service",
+                entry -> parseService(entry).path("name").asText());
     }
 
-    private static Stream<ObjectNode> parse(KeyValue entry) {
-        try {
-            return Json.MAPPER.readTree(entry.getValue().newInput()) instanceof ObjectNode json
-                    ? Stream.of(json)
-                    : Stream.empty();
-        } catch (IOException e) {
-            return Stream.empty(); // not written by this class
+    /** The namespaces that were created explicitly. Like {@link #get}, this checks no permission. */
+    CompletionStage<List<ObjectNode>> namespaces(Caller caller) {
+        return list(caller, NAMESPACES, "Nacos namespace", ServiceMetadataStore::parseNamespace);
+    }
+
+    /** Reads a prefix in several short turns. The result counts as memory of the caller's request. */
+    private <T> CompletionStage<List<T>> list(Caller caller, String prefix, String kind, Function<KeyValue, T> parser) {
+        Listing<T> listing = new Listing<>(prefix, kind, parser);
+        return listing.readRest()
+                .whenComplete((found, failure) -> listing.account.close())
+                .thenApply(found -> {
+                    if (listing.bytes > MemoryBudget.SMALL_BYTES) {
+                        caller.reserveForWait(listing.bytes);
+                    }
+                    return found;
+                });
+    }
+
+    private final class Listing<T> {
+        private final String prefix;
+        private final String kind;
+        private final Function<KeyValue, T> parser;
+        private final MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
+        private final List<T> found = new ArrayList<>();
+        private @Nullable RangeCursor cursor;
+        private long bytes;
+
+        Listing(String prefix, String kind, Function<KeyValue, T> parser) {
+            this.prefix = prefix;
+            this.kind = kind;
+            this.parser = parser;
         }
+
+        CompletionStage<List<T>> readRest() {
+            return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::readSome)
+                    .thenCompose(hasMore -> hasMore ? readRest() : completedFuture(found));
+        }
+
+        private boolean readSome(KvStore store) {
+            RangeCursor entries =
+                    cursor == null ? new RangeCursor(store, StoreOps.prefix(prefix), store.currentRevision()) : cursor;
+            cursor = entries;
+            for (long read = 0; read < BYTES_PER_SCAN; ) {
+                KeyValue entry = entries.next();
+                if (entry == null) {
+                    return false;
+                }
+                read += entry.getSerializedSize();
+                T item = MalformedRecords.parseOrSkip(kind, entry, parser);
+                if (item != null) {
+                    found.add(item);
+                    bytes += (item instanceof JsonNode ? 512 : 96)
+                            + 2L * item.toString().length();
+                }
+            }
+            replica.memory().checkResponseSize(bytes);
+            account.reserve(bytes - account.bytes());
+            return true;
+        }
+    }
+
+    /** A record must describe the service of its key, or it could add to or replace another one in a list. */
+    private static ObjectNode parseService(KeyValue entry) {
+        ObjectNode json = parseScalars(entry);
+        String name = json.path("name").asText("");
+        String[] key =
+                entry.getKey().toStringUtf8().substring(SERVICES.length()).split("/", 3);
+        if (name.isBlank() || key.length < 3 || !key[2].equals(name.toLowerCase(Locale.ROOT))) {
+            throw new IllegalArgumentException("the field 'name' does not match the key");
+        }
+        double threshold = json.path("protectThreshold").asDouble(0);
+        if (!(threshold >= 0 && threshold <= 1)) {
+            throw new IllegalArgumentException("protectThreshold is not from 0 to 1");
+        }
+        return json;
+    }
+
+    private static ObjectNode parseNamespace(KeyValue entry) {
+        ObjectNode json = parseScalars(entry);
+        JsonNode id = json.path("namespace");
+        if (!id.isTextual()
+                || !entry.getKey().toStringUtf8().equals(NAMESPACES + NacosServiceName.namespace(id.asText()))) {
+            throw new IllegalArgumentException("the field 'namespace' does not match the key");
+        }
+        ObjectNode known = Json.MAPPER
+                .createObjectNode()
+                .put("namespace", id.asText())
+                .put("namespaceShowName", json.path("namespaceShowName").asText(""))
+                .put("type", json.path("type").asInt(2));
+        return known.put("namespaceDesc", json.path("namespaceDesc").asText(""));
+    }
+
+    /** Parses the fields that are not objects or lists, and cuts their text, so that any record needs little memory. */
+    private static ObjectNode parseScalars(KeyValue entry) {
+        ObjectNode json = Json.MAPPER.createObjectNode();
+        try (JsonParser parser = Json.MAPPER.createParser(entry.getValue().newInput())) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IllegalArgumentException("not a JSON object");
+            }
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                if (parser.nextToken().isStructStart() || json.size() == MAX_FIELDS) {
+                    parser.skipChildren();
+                } else {
+                    String text = parser.getValueAsString("");
+                    json.put(name, text.substring(0, Math.min(text.length(), NacosLimits.FIELD.maxInt())));
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("not valid JSON", e);
+        }
+        return json;
     }
 
     /** Runs an action whenever the metadata of a service may have changed. */

@@ -1,11 +1,11 @@
 package io.fairlead.server.adapter.nacos;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A query for the instances of a service.
@@ -21,12 +21,22 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
      */
     private static final long FIRST_REF_TIME = 4_000_000_000_000L;
 
+    /** Estimates the heap of a subscription to this query, with a pending push. */
+    long subscriptionBytes() {
+        return 1_024
+                + 4L
+                        * (service.namespace().length()
+                                + service.group().length()
+                                + service.name().length()
+                                + clusters.length());
+    }
+
     /**
      * Builds the response. If the healthy share is at most {@code threshold}, all instances are reported as healthy, so
      * that the remaining ones are not overloaded.
      */
     ObjectNode evaluate(RegistrySnapshot snapshot, double threshold) {
-        List<String> wanted = List.of(clusters.split(",", -1));
+        Set<String> wanted = Set.copyOf(List.of(clusters.split(",", -1)));
         List<RegisteredInstance> found = snapshot.instances(service.key()).stream()
                 .filter(one -> NacosInstanceMapper.isEnabled(one.instance()))
                 .filter(one -> clusters.isEmpty() || wanted.contains(NacosInstanceMapper.cluster(one.instance())))
@@ -38,13 +48,17 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
         ObjectNode info = Json.MAPPER.createObjectNode();
         info.put("name", isHttp ? service.groupedName() : service.name());
         info.put("groupName", service.group()).put("clusters", clusters).put("cacheMillis", isHttp ? 3_000 : 10_000);
-        ArrayNode hosts = info.putArray("hosts");
-        for (RegisteredInstance one : found) {
-            boolean isHealthy = isProtected || NacosInstanceMapper.isHealthy(one.instance());
-            if (isHealthy || !onlyHealthy) {
-                hosts.add(NacosInstanceMapper.toJson(one, service).put("healthy", isHealthy));
-            }
-        }
+        List<RegisteredInstance> hosts = onlyHealthy && !isProtected
+                ? found.stream()
+                        .filter(one -> NacosInstanceMapper.isHealthy(one.instance()))
+                        .toList()
+                : found;
+        info.putPOJO(
+                "hosts",
+                JsonRenderer.lazy(
+                        hosts,
+                        one -> NacosInstanceMapper.toJson(one, service)
+                                .put("healthy", isProtected || NacosInstanceMapper.isHealthy(one.instance()))));
         info.put("lastRefTime", FIRST_REF_TIME + snapshot.revision());
         return info.put("checksum", "")
                 .put("allIPs", false)

@@ -1,23 +1,33 @@
 package io.fairlead.server.adapter.nacos;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Pushes service changes to the subscribers on this member. Equal queries share one serialized result.
  *
- * <p><b>Threads:</b> thread-safe; pushes run on the worker.
+ * <p><b>Threads:</b> thread-safe; the worker starts pushes, one at a time for each service, and they run on
+ * {@link WorkerPools#RENDER}.
  */
 final class ServiceSubscribers {
     /** Changes within this interval are coalesced into one push. */
@@ -25,30 +35,46 @@ final class ServiceSubscribers {
 
     private final NacosCatalog catalog;
     private final Worker worker;
+    private final MemoryBudget memory;
     private final Map<ServiceKey, Set<Subscriber>> byService = new ConcurrentHashMap<>();
-    private final Set<ServiceKey> pending = ConcurrentHashMap.newKeySet();
+
+    /** The services whose push is scheduled or running, and whether they have changed since it read them. */
+    private final Map<ServiceKey, Boolean> pending = new ConcurrentHashMap<>();
 
     /** One subscription of one client. */
-    static final class Subscriber {
+    abstract static class Subscriber {
         final ServiceQuery lookup;
         final String address;
-        private final Consumer<String> sink;
-        private @Nullable PushedState lastPushed;
+        private volatile @Nullable PushedState lastPushed;
 
-        /** {@code sink} receives each result of the query as JSON. */
-        Subscriber(ServiceQuery lookup, String address, Consumer<String> sink) {
+        Subscriber(ServiceQuery lookup, String address) {
             this.lookup = lookup;
             this.address = address;
-            this.sink = sink;
+        }
+
+        /** Whether a result is worth rendering now. */
+        boolean isReady() {
+            return true;
+        }
+
+        /** Receives a result of the query, as the parts of a JSON text that other subscribers share. */
+        abstract void push(List<byte[]> serviceInfo);
+
+        /** Learns that a result was left out because it was not ready. It should call {@code resend} when it is. */
+        void skip() {}
+    }
+
+    /** The inputs of a push. An unchanged service is the same object. An outdated one must not stay in memory. */
+    private record PushedState(@Nullable WeakReference<Service> service, double threshold) {
+        boolean matches(@Nullable Service now, double thresholdNow) {
+            return threshold == thresholdNow && (service == null ? now == null : now != null && service.refersTo(now));
         }
     }
 
-    /** The inputs of a push. An unchanged service is the same object. */
-    private record PushedState(@Nullable Service service, double threshold) {}
-
-    ServiceSubscribers(NacosCatalog catalog, Worker worker) {
+    ServiceSubscribers(NacosCatalog catalog, Worker worker, MemoryBudget memory) {
         this.catalog = catalog;
         this.worker = worker;
+        this.memory = memory;
         catalog.registry()
                 .addListener(events -> events.forEach(event ->
                         schedulePush(ServiceKey.of(event.instance().instance().key()))));
@@ -73,6 +99,12 @@ final class ServiceSubscribers {
         });
     }
 
+    /** Pushes the current state to a subscriber again. */
+    void resend(Subscriber subscriber) {
+        subscriber.lastPushed = null;
+        schedulePush(subscriber.lookup.service().key());
+    }
+
     Set<Subscriber> subscribersOf(ServiceKey service) {
         return byService.getOrDefault(service, Set.of());
     }
@@ -83,28 +115,62 @@ final class ServiceSubscribers {
     }
 
     private void schedulePush(ServiceKey service) {
-        if (byService.containsKey(service) && pending.add(service)) {
-            worker.schedule(BATCH_DELAY_NANOS, () -> {
-                pending.remove(service);
-                var unused = catalog.registry()
-                        .snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LOCAL)
-                        .thenAcceptBothAsync(
-                                catalog.metadataStore().protectThreshold(service),
-                                (snapshot, threshold) -> push(service, snapshot, threshold),
-                                worker::execute);
-            });
+        if (byService.containsKey(service) && pending.put(service, true) == null) {
+            worker.schedule(BATCH_DELAY_NANOS, () -> startPush(service));
         }
     }
 
-    private void push(ServiceKey service, RegistrySnapshot snapshot, double threshold) {
-        PushedState now = new PushedState(snapshot.find(service), threshold);
-        Map<ServiceQuery, String> payloads = new HashMap<>();
-        for (Subscriber subscriber : subscribersOf(service)) {
-            if (!now.equals(subscriber.lastPushed)) {
+    private void startPush(ServiceKey service) {
+        pending.put(service, false);
+        var unused = catalog.registry()
+                .snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LOCAL)
+                .thenCompose(snapshot -> catalog.metadataStore()
+                        .protectThreshold(service)
+                        .thenCompose(threshold -> push(service, snapshot, threshold)))
+                .whenComplete((none, failure) -> {
+                    if (!pending.remove(service, false)) {
+                        worker.schedule(BATCH_DELAY_NANOS, () -> startPush(service));
+                    }
+                });
+    }
+
+    /** Each distinct query is a task of its own, so that many of them do not hold up other responses. */
+    private CompletionStage<Void> push(ServiceKey key, RegistrySnapshot snapshot, double threshold) {
+        Service service = snapshot.find(key);
+        PushedState now = new PushedState(service == null ? null : new WeakReference<>(service), threshold);
+        Map<ServiceQuery, List<Subscriber>> due = new HashMap<>();
+        for (Subscriber subscriber : subscribersOf(key)) {
+            PushedState last = subscriber.lastPushed;
+            if (last == null || !last.matches(service, threshold)) {
+                due.computeIfAbsent(subscriber.lookup, any -> new ArrayList<>()).add(subscriber);
+            }
+        }
+        CompletionStage<Void> done = CompletableFuture.allOf();
+        for (Map.Entry<ServiceQuery, List<Subscriber>> query : due.entrySet()) {
+            done = done.thenRunAsync(
+                    () -> push(query.getValue(), now, () -> query.getKey().evaluate(snapshot, threshold)),
+                    WorkerPools.RENDER);
+        }
+        return done;
+    }
+
+    private void push(List<Subscriber> receivers, PushedState now, Supplier<ObjectNode> result) {
+        try (MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES)) {
+            List<byte[]> info = receivers.stream().anyMatch(Subscriber::isReady)
+                    ? JsonRenderer.render(result.get(), memory, account)
+                    : null;
+            for (Subscriber subscriber : receivers) {
                 subscriber.lastPushed = now;
-                subscriber.sink.accept(payloads.computeIfAbsent(
-                        subscriber.lookup,
-                        lookup -> lookup.evaluate(snapshot, threshold).toString()));
+                if (info == null) {
+                    subscriber.skip();
+                } else {
+                    subscriber.push(info);
+                }
+            }
+        } catch (LimitExceededException e) {
+            // The limit has counted it. If memory is only short, the next refresh tries again.
+            if (!e.isTemporary()) {
+                receivers.forEach(subscriber -> subscriber.lastPushed = now);
             }
         }
     }

@@ -1,15 +1,21 @@
 package io.fairlead.server.adapter.nacos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fairlead.server.adapter.nacos.ServiceSubscribers.Subscriber;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,55 +28,88 @@ import org.slf4j.LoggerFactory;
 final class UdpPushService {
     private static final Logger LOG = LoggerFactory.getLogger(UdpPushService.class);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int MAX_TARGETS = 100_000;
 
     private final ServiceSubscribers subscribers;
+
+    /** Targets have no connection, so all of them share the memory of one client. */
+    private final MemoryBudget.Account account;
+
     private final Map<Target, TargetState> targets = new ConcurrentHashMap<>();
 
     private record Target(ServiceQuery lookup, String host, int port) {}
 
     private record TargetState(Subscriber subscriber, long lastQueryNanos) {}
 
-    UdpPushService(ServiceSubscribers subscribers) {
+    /** A datagram, and the result that it was made of. */
+    private record Packet(List<byte[]> serviceInfo, ByteBuffer bytes) {}
+
+    /** Subscribers with equal queries are served one after another, so they can share the compression. */
+    private volatile @Nullable Packet lastPacket;
+
+    UdpPushService(ServiceSubscribers subscribers, MemoryBudget memory) {
         this.subscribers = subscribers;
+        this.account = memory.open(MemoryBudget.Use.SUBSCRIPTIONS);
     }
 
+    /** Starts or prolongs pushes. If memory is short, the client gets none, and relies on its polls. */
     void recordQuery(ServiceQuery lookup, String host, int port) {
-        if (targets.size() < MAX_TARGETS) {
-            targets.compute(
-                    new Target(lookup, host, port),
-                    (target, before) ->
-                            new TargetState(before == null ? subscribe(target) : before.subscriber, System.nanoTime()));
+        Target target = new Target(lookup, host, port);
+        if (targets.computeIfPresent(target, (same, before) -> new TargetState(before.subscriber, System.nanoTime()))
+                != null) {
+            return;
         }
-    }
-
-    private Subscriber subscribe(Target target) {
-        Subscriber subscriber =
-                new Subscriber(target.lookup, target.host + ":" + target.port, info -> send(target, info));
-        subscribers.add(subscriber);
-        return subscriber;
+        try {
+            account.reserve(lookup.subscriptionBytes());
+        } catch (LimitExceededException e) {
+            return;
+        }
+        Subscriber subscriber = new Subscriber(lookup, host + ":" + port) {
+            @Override
+            void push(List<byte[]> serviceInfo) {
+                send(target, serviceInfo);
+            }
+        };
+        if (targets.putIfAbsent(target, new TargetState(subscriber, System.nanoTime())) == null) {
+            subscribers.add(subscriber);
+        } else {
+            account.release(lookup.subscriptionBytes());
+        }
     }
 
     void expireIdle() {
         targets.forEach((target, state) -> {
             if (System.nanoTime() - state.lastQueryNanos > IDLE_TIMEOUT_NANOS && targets.remove(target, state)) {
                 subscribers.remove(state.subscriber);
+                account.release(target.lookup.subscriptionBytes());
             }
         });
     }
 
-    private static void send(Target target, String info) {
-        HttpBody packet = HttpBody.of(Json.MAPPER
-                .createObjectNode()
-                .put("type", "dom")
-                .put("data", info)
-                .put("lastRefTime", System.currentTimeMillis())
-                .toString());
+    @SuppressWarnings("ReferenceEquality") // the same rendering, not an equal one
+    private ByteBuffer packetOf(List<byte[]> serviceInfo) {
+        Packet last = lastPacket;
+        if (last == null || last.serviceInfo != serviceInfo) {
+            HttpBody body = HttpBody.of(Json.MAPPER
+                    .createObjectNode()
+                    .put("type", "dom")
+                    .put("data", new String(NacosMessage.join(serviceInfo), UTF_8))
+                    .put("lastRefTime", System.currentTimeMillis())
+                    .toString());
+            last = new Packet(
+                    serviceInfo, ByteBuffer.wrap(body.isWorthCompressing() ? body.compressed() : body.plain()));
+            lastPacket = last;
+        }
+        return last.bytes.duplicate();
+    }
+
+    private void send(Target target, List<byte[]> serviceInfo) {
+        if (NacosLimits.UDP_PUSH.isExceededBy(
+                serviceInfo.stream().mapToLong(part -> part.length).sum())) {
+            return;
+        }
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.configureBlocking(false);
-            channel.send(
-                    ByteBuffer.wrap(packet.isWorthCompressing() ? packet.compressed() : packet.plain()),
-                    new InetSocketAddress(target.host, target.port));
+            channel.send(packetOf(serviceInfo), new InetSocketAddress(target.host, target.port));
         } catch (IOException e) {
             LOG.debug("UDP push to Nacos client failed: host={}", target.host, e);
         }

@@ -1,43 +1,49 @@
 package io.fairlead.server.adapter.nacos;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.ImportReport;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.ConfigCenter;
-import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.EditRequest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * Publishes the documents parsed by {@link ExportZipParser}. Unchanged ones are skipped, so an interrupted import can be
  * repeated.
  */
-record ZipImporter(ConfigCenter center) {
+record ZipImporter(ConfigCenter center, NacosAccess access, MemoryBudget memory) {
+    /** The heap of one document while it is unpacked, checked and published. */
+    private static final long WORKING_BYTES = 2 << 20;
+
     private enum Effect {
         NEW,
         CHANGED,
         SAME
     }
 
-    private record Step(DocumentId id, DocumentDraft draft, Effect effect) {}
+    private record Step(DocumentId id, ExportZipParser.Item item, Effect effect) {}
 
     void addTo(WebRoutes routes) {
         RoutePolicy policy = RoutePolicy.DEFAULT.withErrors(failure -> NacosHttpApi.errorResponse(failure, true));
@@ -51,17 +57,18 @@ record ZipImporter(ConfigCenter center) {
     /** Fairlead's import endpoint: reports what would change, and applies it with {@code ?apply}. */
     private CompletionStage<WebResponse> previewOrApply(WebRequest request) {
         boolean applies = request.query().isEnabled("apply");
-        return plan(
-                        request.caller(),
-                        request.body().plain(),
-                        request.query().find("namespace").orElse(DocumentId.DEFAULT_NAMESPACE))
-                .thenCompose(steps -> {
+        byte[] zip = request.body().plain();
+        return withPlan(
+                request.caller(),
+                zip,
+                request.query().find("namespace").orElse(DocumentId.DEFAULT_NAMESPACE),
+                steps -> {
                     ImportReport report = new ImportReport();
                     steps.forEach(step -> report.add(
                             step.id.group() + "/" + step.id.name(),
                             step.effect != Effect.NEW,
                             step.effect == Effect.SAME));
-                    return publish(request.caller(), applies ? steps : List.of(), true)
+                    return publish(request.caller(), zip, applies ? steps : List.of(), true)
                             .thenApply(any -> report.toResponse(applies));
                 });
     }
@@ -72,57 +79,80 @@ record ZipImporter(ConfigCenter center) {
         if (!policy.matches("ABORT|SKIP|OVERWRITE")) {
             throw new WebException(400, "policy must be ABORT, SKIP or OVERWRITE, not " + policy);
         }
-        return plan(request.caller(), request.form().file(), request.namespace())
-                .thenCompose(steps -> {
-                    Map<Boolean, List<Step>> byConflict = steps.stream()
-                            .collect(Collectors.partitioningBy(
-                                    step -> step.effect == Effect.CHANGED && !policy.equals("OVERWRITE")));
-                    List<Step> conflicting = requireNonNull(byConflict.get(true));
-                    boolean aborts = policy.equals("ABORT") && !conflicting.isEmpty();
-                    List<Step> accepted = aborts ? List.of() : requireNonNull(byConflict.get(false));
-                    ObjectNode result = NacosHttpApi.object()
-                            .put("succCount", accepted.size())
-                            .put("skipCount", steps.size() - accepted.size());
-                    ArrayNode named = result.putArray(aborts ? "failData" : "skipData");
-                    conflicting.forEach(step ->
-                            named.addObject().put("dataId", step.id.name()).put("group", step.id.group()));
-                    return publish(request.caller(), accepted, policy.equals("OVERWRITE"))
-                            .thenApply(any ->
-                                    NacosHttpApi.envelope(200, aborts ? "nothing was imported" : "imported", result));
-                });
+        byte[] zip = request.form().file();
+        return withPlan(request.caller(), zip, request.namespace(), steps -> {
+            Map<Boolean, List<Step>> byConflict = steps.stream()
+                    .collect(Collectors.partitioningBy(
+                            step -> step.effect == Effect.CHANGED && !policy.equals("OVERWRITE")));
+            List<Step> conflicting = requireNonNull(byConflict.get(true));
+            boolean aborts = policy.equals("ABORT") && !conflicting.isEmpty();
+            List<Step> accepted = aborts ? List.of() : requireNonNull(byConflict.get(false));
+            ObjectNode result = NacosHttpApi.object()
+                    .put("succCount", accepted.size())
+                    .put("skipCount", steps.size() - accepted.size());
+            ArrayNode named = result.putArray(aborts ? "failData" : "skipData");
+            conflicting.forEach(
+                    step -> named.addObject().put("dataId", step.id.name()).put("group", step.id.group()));
+            return publish(request.caller(), zip, accepted, policy.equals("OVERWRITE"))
+                    .thenApply(any -> NacosHttpApi.envelope(200, aborts ? "nothing was imported" : "imported", result));
+        });
     }
 
-    private CompletionStage<List<Step>> plan(Caller caller, byte[] zip, String namespace) {
-        return center.list(caller, new DocumentScope(namespace, Optional.empty(), Optional.empty()))
-                .thenApplyAsync(listing -> {
-                    Map<DocumentId, String> digests = listing.documents().stream()
-                            .collect(Collectors.toMap(
-                                    DocumentSnapshot::id,
-                                    one -> one.requireDocument().current().md5()));
-                    List<Step> steps = new ArrayList<>();
-                    ExportZipParser.parse(zip, namespace).forEach((id, draft) -> {
-                        String currentMd5 = digests.get(id);
-                        steps.add(new Step(
-                                id,
-                                draft,
-                                currentMd5 == null
-                                        ? Effect.NEW
-                                        : currentMd5.equals(draft.md5()) ? Effect.SAME : Effect.CHANGED));
-                    });
-                    return steps;
-                });
+    /** Compares an export with a namespace, and runs an action while the memory of the plan is reserved. */
+    private <T> CompletionStage<T> withPlan(
+            Caller caller, byte[] zip, String namespace, Function<List<Step>, CompletionStage<T>> action) {
+        MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES);
+        DocumentScope scope = new DocumentScope(namespace, Optional.empty(), Optional.empty());
+        return access.require(caller, Need.reading(scope.range()))
+                .thenCompose(any -> {
+                    account.reserve(WORKING_BYTES);
+                    // A small archive can be as much work as a large one.
+                    return WorkerPools.costly(
+                            NacosLimits.IMPORT_BYTES.max(), () -> ExportZipParser.parse(zip, namespace));
+                })
+                .thenCompose(items -> {
+                    account.reserve(items.stream()
+                            .mapToLong(item -> 512
+                                    + 4L
+                                            * (item.id().group().length()
+                                                    + item.id().name().length()))
+                            .sum());
+                    return center.list(caller, scope).thenApply(listing -> plan(items, listing.documents()));
+                })
+                .thenCompose(action)
+                .whenComplete((result, failure) -> account.close());
+    }
+
+    private static List<Step> plan(List<ExportZipParser.Item> items, List<DocumentSnapshot> present) {
+        Map<DocumentId, String> digests = new HashMap<>();
+        present.forEach(
+                one -> digests.put(one.id(), one.requireDocument().current().md5()));
+        List<Step> steps = new ArrayList<>();
+        for (ExportZipParser.Item item : items) {
+            String currentMd5 = digests.get(item.id());
+            steps.add(new Step(
+                    item.id(),
+                    item,
+                    currentMd5 == null ? Effect.NEW : currentMd5.equals(item.md5()) ? Effect.SAME : Effect.CHANGED));
+        }
+        return steps;
     }
 
     /** Unless it {@code overwrites}, the import fails at a document that was created since the plan was made. */
-    private CompletionStage<?> publish(Caller caller, List<Step> steps, boolean overwrites) {
+    private CompletionStage<?> publish(Caller caller, byte[] zip, List<Step> steps, boolean overwrites) {
         OptionalLong expectedVersion = overwrites ? OptionalLong.empty() : OptionalLong.of(0);
-        CompletionStage<?> done = completedFuture(true);
-        for (Step step : steps) {
-            if (step.effect != Effect.SAME) {
-                done = done.thenCompose(any -> center.publish(
-                        new EditRequest(caller, step.id, "imported from Nacos", expectedVersion), step.draft));
-            }
+        List<Step> changes =
+                steps.stream().filter(step -> step.effect != Effect.SAME).toList();
+        ExportZipParser files = new ExportZipParser(zip);
+        CompletionStage<?> done = access.requireWrite(
+                caller,
+                changes.stream().map(step -> DocumentScope.of(step.id).range()).toList());
+        for (Step step : changes) {
+            done = done.thenCompose(
+                            any -> WorkerPools.costly(NacosLimits.IMPORT_DOCUMENT.max(), () -> files.draft(step.item)))
+                    .thenCompose(draft -> center.publish(
+                            new EditRequest(caller, step.id, "imported from Nacos", expectedVersion), draft));
         }
-        return done;
+        return done.whenComplete((result, failure) -> files.close());
     }
 }

@@ -52,7 +52,7 @@ public final class FormFields implements RequestFields {
                 }
             }
         } catch (IllegalArgumentException e) {
-            throw new WebException(400, "invalid form encoding (write a literal % as %25): " + e.getMessage());
+            throw new WebException(400, "invalid form encoding: use a known charset, and write a literal % as %25");
         }
     }
 

@@ -1,0 +1,39 @@
+package io.fairlead.server.adapter.nacos;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Checks credentials and permissions before a request is parsed or expanded. */
+record NacosAccess(Replica replica) {
+    /** Larger requests are parsed off the event loop. */
+    private static final int MAX_INLINE_BYTES = 64 << 10;
+
+    /** Fails unless the caller has a permission. Success is neither rate-limited nor audited: the request itself is. */
+    CompletionStage<Boolean> require(Caller caller, Need need) {
+        return replica.allows(caller, need)
+                ? completedFuture(true)
+                : replica.read(caller, need, Freshness.LOCAL, Length.SHORT, store -> true);
+    }
+
+    /** Fails unless the caller may write all the keys. */
+    CompletionStage<Boolean> requireWrite(Caller caller, List<KeyRange> keys) {
+        return require(caller, (rights, attached) -> keys.stream().allMatch(rights::mayWrite));
+    }
+
+    /** Runs a parser on a thread that suits the size of its input. */
+    static <T> CompletionStage<T> parse(int inputBytes, Supplier<T> parser) {
+        return inputBytes > MAX_INLINE_BYTES
+                ? WorkerPools.costly(inputBytes, parser)
+                : completedFuture(parser).thenApply(Supplier::get);
+    }
+}

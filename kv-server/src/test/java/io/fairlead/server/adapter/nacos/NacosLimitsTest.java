@@ -1,0 +1,201 @@
+package io.fairlead.server.adapter.nacos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.etcd.jetcd.api.PutRequest;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.TestMember;
+import io.fairlead.server.adapter.nacos.proto.Metadata;
+import io.fairlead.server.adapter.nacos.proto.Payload;
+import io.fairlead.server.replica.Caller;
+import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Large, malformed and unauthenticated requests, with authentication enabled. */
+@Timeout(120)
+class NacosLimitsTest {
+    private static TestMember member;
+    private static HttpTester http;
+    private static String token;
+    private static TestMember.Stream<Payload, Payload> stream;
+
+    @BeforeAll
+    static void start() throws Exception {
+        member = new TestMember();
+        http = new HttpTester(member.port());
+        put("@sys/nacos/services/public/DEFAULT_GROUP/broken", "{\"name\":");
+        put("@sys/nacos/services/public/DEFAULT_GROUP/forged", "{\"name\":\"other\"}");
+        put("@sys/nacos/namespaces/forged", "{\"namespace\":\"\",\"namespaceShowName\":\"forged\"}");
+        AdapterSupport.enableUsers(http, "@sys/registry/instances/public/DEFAULT_GROUP/half/192.0.2.1");
+        token = send("POST", "auth/login", "username=root&password=root", "")
+                .json()
+                .path("accessToken")
+                .asText();
+        stream = member.stream(
+                "BiRequestStream/requestBiStream", Payload.getDefaultInstance(), Payload.getDefaultInstance());
+        stream.send(payload("ConnectionSetupRequest", "", "{\"abilityTable\":{}}"));
+        stream.next();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        stream.close();
+        member.close();
+    }
+
+    private static void put(String key, String value) {
+        member.kv()
+                .put(PutRequest.newBuilder()
+                        .setKey(TestMember.utf8(key))
+                        .setValue(TestMember.utf8(value))
+                        .build());
+    }
+
+    private static Answer send(String method, String path, String form, String accessToken) {
+        return http.send(
+                method,
+                "/nacos/v1/" + path,
+                form,
+                "accessToken",
+                accessToken,
+                "content-type",
+                "application/x-www-form-urlencoded");
+    }
+
+    private static Payload payload(String type, String accessToken, String json) {
+        Payload.Builder payload =
+                Payload.newBuilder().setMetadata(Metadata.newBuilder().setType(type));
+        if (!accessToken.isEmpty()) {
+            payload.getMetadataBuilder().putHeaders("accessToken", accessToken);
+        }
+        payload.getBodyBuilder().setValue(TestMember.utf8(json));
+        return payload.build();
+    }
+
+    private static JsonNode call(String type, String accessToken, String json) {
+        Payload response =
+                member.call("Request/request", payload(type, accessToken, json), Payload.getDefaultInstance());
+        return NacosGrpcRequest.of(Caller.SERVER, response).json();
+    }
+
+    @Test
+    void a_payload_is_parsed_only_after_authentication() {
+        String deep = "[".repeat(100_000);
+        assertThat(call("ServiceListRequest", "", deep).path("errorCode").asInt())
+                .isEqualTo(403);
+        assertThat(call("ServiceListRequest", token, deep).path("message").asText())
+                .contains("json_depth");
+        assertThat(call("ServiceListRequest", "", "{\"a\":[{}],\"headers\":{\"accessToken\":\"" + token + "\"}}")
+                        .path("success")
+                        .asBoolean())
+                .isTrue();
+    }
+
+    @Test
+    void credentials_are_accepted_in_the_query_and_in_the_form() {
+        String form = "dataId=a&content=b";
+        assertThat(send("POST", "cs/configs", form, "").status()).isEqualTo(403);
+        assertThat(send("POST", "cs/configs?accessToken=" + token, form, "").body())
+                .isEqualTo("true");
+        assertThat(send("POST", "cs/configs", form + "&accessToken=" + token, "")
+                        .body())
+                .isEqualTo("true");
+        assertThat(http.send("GET", "/nacos/v1/cs/configs?dataId=a&username=root&password=root")
+                        .body())
+                .isEqualTo("b");
+        assertThat(http.send(
+                                "POST",
+                                "/nacos/v1/cs/configs?username=root&password=root",
+                                form,
+                                "content-type",
+                                "application/x-www-form-urlencoded")
+                        .body())
+                .isEqualTo("true");
+    }
+
+    @Test
+    void a_malformed_login_is_rejected_without_quoting_it() {
+        Answer answer = send("POST", "auth/login", "username=root&password=se%qzret", "");
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.body()).doesNotContain("qz");
+    }
+
+    @Test
+    void a_batch_with_a_refused_instance_registers_none() {
+        String app = send("POST", "auth/login", "username=app&password=app", "")
+                .json()
+                .path("accessToken")
+                .asText();
+        String batch = "{\"serviceName\":\"half\",\"instances\":[{\"ip\":\"192.0.2.1\"}";
+
+        assertThat(call("BatchInstanceRequest", app, batch + ",{\"ip\":\"192.0.2.2\"}]}")
+                        .path("errorCode")
+                        .asInt())
+                .isEqualTo(403);
+
+        assertThat(call("ServiceQueryRequest", token, "{\"serviceName\":\"half\"}")
+                        .at("/serviceInfo/hosts"))
+                .isEmpty();
+        assertThat(call("BatchInstanceRequest", app, batch + "]}")
+                        .path("success")
+                        .asBoolean())
+                .isTrue();
+    }
+
+    @Test
+    void a_large_service_is_listed_completely_over_grpc_and_http() {
+        String instances = IntStream.range(0, 80)
+                .mapToObj(port -> "{\"ip\":\"192.0.2.1\",\"port\":" + port + ",\"metadata\":{\"a\":\""
+                        + "x".repeat(4000) + "\"}}")
+                .collect(Collectors.joining(","));
+        call("BatchInstanceRequest", token, "{\"serviceName\":\"large\",\"instances\":[" + instances + "]}");
+
+        assertThat(call("ServiceQueryRequest", token, "{\"serviceName\":\"large\"}")
+                        .at("/serviceInfo/hosts"))
+                .hasSize(80);
+        assertThat(send("GET", "ns/instance/list?serviceName=large", "", token)
+                        .json()
+                        .path("hosts"))
+                .hasSize(80);
+    }
+
+    @Test
+    void a_search_returns_a_page_of_large_documents() {
+        for (int i = 0; i < 6; i++) {
+            send("POST", "cs/configs", "tenant=found&dataId=d" + i + "&content=" + "x".repeat(40_000), token);
+        }
+        String search = "cs/configs?search=blur&tenant=found&pageSize=2000000000&dataId=";
+
+        assertThat(send("GET", search + "d*", "", token).json().findValuesAsText("dataId"))
+                .containsExactly("d0", "d1", "d2", "d3", "d4", "d5");
+        assertThat(send("GET", search + "none", "", token).json().get("pageItems"))
+                .isEmpty();
+    }
+
+    @Test
+    void malformed_records_affect_only_themselves() {
+        assertThat(send("GET", "ns/service/list", "", token).body())
+                .contains("doms")
+                .doesNotContain("other", "broken");
+        assertThat(send("GET", "ns/instance/list?serviceName=broken", "", token).status())
+                .isEqualTo(200);
+        assertThat(send("GET", "console/namespaces", "", token).body())
+                .contains("public")
+                .doesNotContain("forged");
+    }
+
+    @Test
+    void a_long_field_is_rejected_with_the_name_of_the_limit() {
+        Answer answer = send("GET", "ns/instance/list?serviceName=a&clusters=" + "x".repeat(5000), "", token);
+        assertThat(answer.status()).isEqualTo(413);
+        assertThat(answer.body()).contains("nacos_field_characters");
+    }
+}
