@@ -112,7 +112,7 @@ final class SimulatedServer {
 
     private void addRoutes(Registry registry, Worker worker, Tokens tokens, Clock clock) {
         new RegistryRoutes(registry, replica).addTo(routes);
-        new EurekaRoutes(registry, clock, EurekaRules.DEFAULTS).addTo(routes);
+        new EurekaRoutes(replica, registry, clock, EurekaRules.DEFAULTS).addTo(routes);
         new ConsulRoutes(registry, replica, worker, ConsulRules.DEFAULTS).addTo(routes);
         new NacosAdapter(replica, registry, new ConfigCenter(replica, false), worker)
                 .addTo(

@@ -1,13 +1,18 @@
 package io.fairlead.server.adapter.eureka;
 
-import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistrySnapshot;
+import io.fairlead.server.service.registry.Service;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -15,46 +20,65 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Instances grouped by application, the body of most Eureka responses.
+ * Instances grouped by application, the body of most Eureka responses. It is a view of a snapshot, not a copy.
  *
  * @param version changes whenever the response does
  * @param hash the instance counts by status, which clients use to detect missed changes
- * @param byName the instances of each application
+ * @param applications ordered by name
  */
-record Applications(String version, String hash, Map<String, List<InstanceDelta>> byName) {
+record Applications(String version, String hash, List<Application> applications) {
     private static final String NO_VERSION = "-1";
+
+    /** The instances of one application. */
+    record Application(String name, Iterable<InstanceDelta> instances) {
+        static Application of(Service service, Predicate<RegisteredInstance> filter) {
+            return new Application(
+                    service.name().toUpperCase(Locale.ROOT),
+                    () -> service.instances().stream()
+                            .filter(filter)
+                            .map(InstanceDelta::of)
+                            .iterator());
+        }
+
+        /** Begins the application, and returns the step that writes one instance at a time. */
+        BodySource.Step write(DocumentWriter out, ResponseFormat format) throws IOException {
+            out.beginObject("application");
+            out.write("name", name);
+            return out.writeList("instance", instances.iterator(), format::instanceJson);
+        }
+    }
 
     /** The full registry. */
     static Applications all(RegistrySnapshot directory) {
-        return of(
-                version(directory),
-                hash(visibleInstances(directory)),
-                visibleInstances(directory).map(InstanceDelta::of));
+        return new Applications(version(directory), hash(visibleInstances(directory)), select(directory, any -> true));
     }
 
     /** A delta, with the hash of the full registry. */
     static Applications delta(RegistrySnapshot directory, Collection<InstanceDelta> changes) {
-        return of(version(directory), hash(visibleInstances(directory)), changes.stream());
+        List<Application> changed = new ArrayList<>();
+        changes.stream()
+                .collect(Collectors.groupingBy(InstanceDelta::app, TreeMap::new, Collectors.toList()))
+                .forEach((name, instances) -> changed.add(new Application(name, instances)));
+        return new Applications(version(directory), hash(visibleInstances(directory)), changed);
     }
 
     /** Returns a copy with a hash that no client computes, which makes clients fetch the full registry. */
     Applications withUnmatchedHash() {
-        return new Applications(version, hash + "RESTORED_1_", byName);
+        return new Applications(version, hash + "RESTORED_1_", applications);
     }
 
     /** The instances that match a filter. The result has no version. */
     static Applications matching(RegistrySnapshot directory, Predicate<RegisteredInstance> filter) {
-        return of(
-                NO_VERSION,
-                hash(visibleInstances(directory).filter(filter)),
-                visibleInstances(directory).filter(filter).map(InstanceDelta::of));
+        return new Applications(
+                NO_VERSION, hash(visibleInstances(directory).filter(filter)), select(directory, filter));
     }
 
-    private static Applications of(String version, String hash, Stream<InstanceDelta> instances) {
-        return new Applications(
-                version,
-                hash,
-                instances.collect(Collectors.groupingBy(InstanceDelta::app, TreeMap::new, Collectors.toList())));
+    private static List<Application> select(RegistrySnapshot directory, Predicate<RegisteredInstance> filter) {
+        return visibleServices(directory)
+                .filter(service -> service.instances().stream().anyMatch(filter))
+                .map(service -> Application.of(service, filter))
+                .sorted(Comparator.comparing(Application::name))
+                .toList();
     }
 
     private static String version(RegistrySnapshot directory) {
@@ -63,10 +87,13 @@ record Applications(String version, String hash, Map<String, List<InstanceDelta>
 
     /** All instances that are visible to Eureka clients, which support neither namespaces nor groups. */
     static Stream<RegisteredInstance> visibleInstances(RegistrySnapshot directory) {
+        return visibleServices(directory).flatMap(service -> service.instances().stream());
+    }
+
+    private static Stream<Service> visibleServices(RegistrySnapshot directory) {
         return directory.services().stream()
                 .filter(service ->
-                        isVisible(service.key().namespace(), service.key().group()))
-                .flatMap(service -> service.instances().stream());
+                        isVisible(service.key().namespace(), service.key().group()));
     }
 
     static boolean isVisible(String namespace, String group) {
@@ -82,31 +109,29 @@ record Applications(String version, String hash, Map<String, List<InstanceDelta>
                 .collect(Collectors.joining());
     }
 
-    HttpBody encode(ResponseFormat format) {
-        return format.encode(out -> write(out, format));
-    }
-
-    void write(DocumentWriter out, ResponseFormat format) throws IOException {
+    /** Begins the document, and returns the step that writes one instance at a time. */
+    BodySource.Step write(DocumentWriter out, ResponseFormat format) throws IOException {
         out.beginObject("applications");
         out.write("versions__delta", version);
         out.write("apps__hashcode", hash);
         out.beginList("application");
-        for (Map.Entry<String, List<InstanceDelta>> application : byName.entrySet()) {
-            write(out, format, application.getKey(), application.getValue());
-        }
-        out.endList();
-        out.endObject();
-    }
+        Iterator<Application> rest = applications.iterator();
+        return new BodySource.Step() {
+            private BodySource.Step current = () -> false;
 
-    static void write(DocumentWriter out, ResponseFormat format, String name, List<InstanceDelta> instances)
-            throws IOException {
-        out.beginObject("application");
-        out.write("name", name);
-        out.beginList("instance");
-        for (InstanceDelta instance : instances) {
-            out.write("instance", format.instanceJson(instance));
-        }
-        out.endList();
-        out.endObject();
+            @Override
+            public boolean writeNext() throws IOException {
+                if (current.writeNext()) {
+                    return true;
+                }
+                if (rest.hasNext()) {
+                    current = rest.next().write(out, format);
+                    return true;
+                }
+                out.endList();
+                out.endObject();
+                return false;
+            }
+        };
     }
 }

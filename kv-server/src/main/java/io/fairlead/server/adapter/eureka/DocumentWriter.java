@@ -1,7 +1,10 @@
 package io.fairlead.server.adapter.eureka;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.api.http.BodySource;
 import java.io.IOException;
+import java.util.Iterator;
+import java.util.function.Function;
 
 /**
  * Writes a JSON or XML document incrementally, because the documents of all instances may not fit in memory together.
@@ -25,6 +28,21 @@ interface DocumentWriter extends AutoCloseable {
 
     /** Writes a string field. */
     void write(String name, String text) throws IOException;
+
+    /** Begins a list as the last field of the current object. The step writes one item, and finally ends both. */
+    default <T> BodySource.Step writeList(String name, Iterator<T> items, Function<T, JsonNode> view)
+            throws IOException {
+        beginList(name);
+        return () -> {
+            if (items.hasNext()) {
+                write(name, view.apply(items.next()));
+                return true;
+            }
+            endList();
+            endObject();
+            return false;
+        };
+    }
 
     /** Ends the document. */
     @Override

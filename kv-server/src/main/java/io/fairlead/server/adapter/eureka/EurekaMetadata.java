@@ -45,6 +45,12 @@ final class EurekaMetadata {
         return instance.extras().getOrDefault(key(name), defaultValue);
     }
 
+    /** Returns an attribute that clients read as an {@code int}, or the default if it is not from 0 to {@code max}. */
+    static int getInt(Instance instance, String name, int defaultValue, int max) {
+        long value = get(instance, name, defaultValue);
+        return value >= 0 && value <= max ? (int) value : defaultValue;
+    }
+
     /**
      * Returns a numeric attribute, or the default if it is absent or malformed. A client of another protocol may have
      * written it.

@@ -6,6 +6,7 @@ import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.eureka.EurekaRules;
+import io.fairlead.server.limits.LimitGroup;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class EurekaModule implements AdapterModule {
     @Override
     public List<Option> options() {
         return List.of(PORT, LEASE_EXISTS_RULE, PEERS);
+    }
+
+    @Override
+    public List<LimitGroup> limits() {
+        return List.of(EurekaLimits.GROUP);
     }
 
     @Override
@@ -72,7 +78,7 @@ public final class EurekaModule implements AdapterModule {
     @Override
     public void start(AdapterContext context) {
         EurekaRules rules = context.config().clients().eureka();
-        new EurekaRoutes(context.registry(), context.clock(), rules).addTo(context.routes());
+        new EurekaRoutes(context.replica(), context.registry(), context.clock(), rules).addTo(context.routes());
         context.host().serveOnly(rules.port(), EurekaRoutes.ROOT);
     }
 }

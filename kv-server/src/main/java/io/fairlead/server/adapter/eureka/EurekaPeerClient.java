@@ -1,12 +1,14 @@
 package io.fairlead.server.adapter.eureka;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Failures;
-import io.fairlead.server.replica.Caller;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -24,9 +26,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,25 +49,44 @@ import org.slf4j.LoggerFactory;
 final class EurekaPeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerClient.class);
     private static final int MAX_BATCH_SIZE = 250;
+    private static final int MAX_BATCH_CHARACTERS = 512 << 10;
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
-    private static final Executor AFTER_BATCH_DELAY = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
-    private static final Executor AFTER_RETRY_DELAY = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+    private static final Executor AFTER_BATCH_DELAY =
+            CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, WorkerPools.RENDER);
+    private static final Executor AFTER_RETRY_DELAY =
+            CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, WorkerPools.RENDER);
 
     private final HttpClient http;
     private final URI address;
     private final String authorization;
-    private final EurekaRegistrar registrations;
+    private final Supplier<CompletionStage<RegistrySnapshot>> directory;
+    private final Function<Instance, CompletionStage<?>> registerNewer;
+    private final MemoryBudget.Account account;
+    private final long maxPendingBytes;
     private final Set<ReplicationTask> pending = new LinkedHashSet<>();
     private boolean isSending;
     private int failures;
 
     private record ReplicationTask(InstanceKey instance, ReplicationAction action) {}
 
-    /** Creates a client for the peer whose API is at {@code base}. The URI may contain a user name and password. */
-    EurekaPeerClient(HttpClient http, URI base, EurekaRegistrar registrations) {
+    /**
+     * Creates a client for the peer whose API is at {@code base}. The URI may contain a user name and password.
+     *
+     * @param directory reads this member's instances
+     * @param registerNewer stores an instance of which the peer has a newer copy
+     */
+    EurekaPeerClient(
+            HttpClient http,
+            URI base,
+            Supplier<CompletionStage<RegistrySnapshot>> directory,
+            Function<Instance, CompletionStage<?>> registerNewer,
+            MemoryBudget memory) {
         this.http = http;
-        this.registrations = registrations;
+        this.directory = directory;
+        this.registerNewer = registerNewer;
+        this.account = memory.open(MemoryBudget.Use.SUBSCRIPTIONS);
+        this.maxPendingBytes = memory.maxBytes() / 16;
         String user = base.getUserInfo();
         this.authorization = user == null
                 ? ""
@@ -72,60 +97,75 @@ final class EurekaPeerClient {
     }
 
     synchronized void enqueue(InstanceKey instance, ReplicationAction action) {
-        pending.add(new ReplicationTask(instance, action));
+        add(new ReplicationTask(instance, action));
         if (!isSending) {
             isSending = true;
             AFTER_BATCH_DELAY.execute(this::send);
         }
     }
 
-    private synchronized List<ReplicationTask> takeBatch() {
-        List<ReplicationTask> batch = new ArrayList<>();
-        Iterator<ReplicationTask> all = pending.iterator();
-        while (all.hasNext() && batch.size() < MAX_BATCH_SIZE) {
-            batch.add(all.next());
-            all.remove();
+    private void add(ReplicationTask task) {
+        long bytes = EurekaLimits.heapBytes(task.instance);
+        if (pending.contains(task)) {
+            return;
         }
-        return batch;
+        if (account.bytes() + bytes <= maxPendingBytes && account.tryReserve(bytes)) {
+            pending.add(task);
+        } else {
+            EurekaLimits.PEER_QUEUE.count();
+        }
+    }
+
+    private synchronized @Nullable ReplicationTask poll() {
+        Iterator<ReplicationTask> all = pending.iterator();
+        if (!all.hasNext()) {
+            return null;
+        }
+        ReplicationTask oldest = all.next();
+        all.remove();
+        account.release(EurekaLimits.heapBytes(oldest.instance));
+        return oldest;
     }
 
     private void send() {
-        List<ReplicationTask> batch = takeBatch();
-        var unused = registrations
-                .directory(Caller.SERVER)
-                .handle((directory, failure) -> failure == null
-                        ? post(batch, directory)
-                        : CompletableFuture.completedFuture(false)) // this member is not ready, or is closed
-                .thenCompose(posted -> posted)
+        List<ReplicationTask> batch = new ArrayList<>();
+        for (ReplicationTask task; batch.size() < MAX_BATCH_SIZE && (task = poll()) != null; ) {
+            batch.add(task);
+        }
+        // The read follows the changes, so that it has them. It fails if this member is not ready, or is closed.
+        var unused = completedFuture(directory)
+                .thenCompose(Supplier::get)
+                .thenCompose(snapshot -> post(batch, snapshot))
                 .whenComplete((posted, failure) -> onBatchCompleted(batch, failure));
     }
 
-    private CompletableFuture<Boolean> post(List<ReplicationTask> batch, RegistrySnapshot directory) {
+    /** Sends the messages of a batch, in several requests if they are large. */
+    private CompletableFuture<Boolean> post(List<ReplicationTask> batch, RegistrySnapshot snapshot) {
         List<ReplicationTask> toSend = new ArrayList<>();
-        ArrayNode list = JsonNodeFactory.instance.arrayNode();
-        for (ReplicationTask each : batch) {
-            ObjectNode json = toJson(each, directory);
+        StringJoiner list = new StringJoiner(",", "{\"replicationList\":[", "]}");
+        int taken = 0;
+        for (; taken < batch.size() && list.length() < MAX_BATCH_CHARACTERS; taken++) {
+            ObjectNode json = toJson(batch.get(taken), snapshot);
             if (json != null) {
-                toSend.add(each);
-                list.add(json);
+                toSend.add(batch.get(taken));
+                list.add(json.toString());
             }
         }
-        return list.isEmpty()
-                ? CompletableFuture.completedFuture(true)
-                : http.sendAsync(buildRequest(list), HttpResponse.BodyHandlers.ofByteArray())
-                        .thenApply(response -> handleResponse(toSend, response));
+        List<ReplicationTask> rest = batch.subList(taken, batch.size());
+        return toSend.isEmpty()
+                ? completedFuture(true)
+                : http.sendAsync(buildRequest(list.toString()), head -> new BoundedBodySubscriber(REQUEST_TIMEOUT))
+                        .thenApplyAsync(response -> handleResponse(toSend, response), WorkerPools.RENDER)
+                        .thenCompose(any -> post(rest, snapshot));
     }
 
-    private HttpRequest buildRequest(ArrayNode list) {
+    private HttpRequest buildRequest(String body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(address)
                 .timeout(REQUEST_TIMEOUT)
                 .header("content-type", WebResponse.JSON)
                 .header("accept", WebResponse.JSON)
                 .header(EurekaReplicator.REPLICATION_HEADER, "true")
-                .POST(HttpRequest.BodyPublishers.ofString(JsonNodeFactory.instance
-                        .objectNode()
-                        .set("replicationList", list)
-                        .toString()));
+                .POST(HttpRequest.BodyPublishers.ofString(body));
         if (!authorization.isEmpty()) {
             request.header("authorization", authorization);
         }
@@ -171,7 +211,7 @@ final class EurekaPeerClient {
             } else if (result.path("statusCode").asInt() == 409 && result.has("responseEntity")) {
                 var unused = CompletableFuture.completedFuture(result.get("responseEntity"))
                         .thenApply(newer -> InstanceInfoParser.parse(each.instance.service(), newer))
-                        .thenCompose(newer -> registrations.registerReplicated(Caller.SERVER, newer));
+                        .thenCompose(newer -> registerNewer.apply(newer));
             }
         }
         return true;
@@ -192,7 +232,7 @@ final class EurekaPeerClient {
                         Failures.unwrap(failure).toString());
             }
             if (failures < MAX_ATTEMPTS) {
-                pending.addAll(sent);
+                sent.forEach(this::add);
             }
         }
         isSending = !pending.isEmpty();

@@ -1,12 +1,11 @@
 package io.fairlead.server.adapter.eureka;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -16,6 +15,8 @@ import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EurekaQueryHandler {
     private static final KeyRange ALL = InstanceKey.ofNamespace(InstanceKey.DEFAULT_NAMESPACE);
+    private static final long MAP_ENTRY_BYTES = 48;
+    private static final long SCAN_COST_BYTES = 64 << 10;
     private static final Duration FULL_MAX_AGE = Duration.ofDays(1);
     private static final Duration DELTA_MAX_AGE = Duration.ofSeconds(30);
 
@@ -38,19 +41,27 @@ final class EurekaQueryHandler {
 
     private final Registry registry;
     private final Clock clock;
+    private final MemoryBudget memory;
     private final RecentChanges recent;
     private final Map<ResponseFormat, SharedResponseCache> all = new ConcurrentHashMap<>();
     private final Map<ResponseFormat, SharedResponseCache> deltaCaches = new ConcurrentHashMap<>();
 
-    EurekaQueryHandler(Registry registry, Clock clock) {
+    EurekaQueryHandler(Registry registry, Clock clock, MemoryBudget memory) {
+        this.memory = memory;
         this.registry = registry;
         this.clock = clock;
-        this.recent = new RecentChanges(clock);
+        this.recent = new RecentChanges(clock, memory);
         registry.addListener(recent::add);
     }
 
     private CompletionStage<RegistrySnapshot> directory(WebRequest request, KeyRange range) {
         return registry.snapshot(request.caller(), range, Freshness.LOCAL);
+    }
+
+    /** Answers a request that visits all instances, which is too slow for an event loop. */
+    private CompletionStage<WebResponse> scan(WebRequest request, Function<RegistrySnapshot, WebResponse> responder) {
+        return directory(request, ALL)
+                .thenCompose(directory -> WorkerPools.costly(SCAN_COST_BYTES, () -> responder.apply(directory)));
     }
 
     CompletionStage<WebResponse> allApplications(WebRequest request) {
@@ -65,9 +76,8 @@ final class EurekaQueryHandler {
     private Applications buildDelta(RegistrySnapshot directory) {
         Applications delta = Applications.delta(directory, recent.delta(directory));
         long sinceRestore = clock.millis() - directory.restoredMillis();
-        return directory.restoredMillis() != 0 && sinceRestore < FULL_FETCHES_AFTER_RESTORE.toMillis()
-                ? delta.withUnmatchedHash()
-                : delta;
+        boolean isRestored = directory.restoredMillis() != 0 && sinceRestore < FULL_FETCHES_AFTER_RESTORE.toMillis();
+        return isRestored || !recent.isComplete() ? delta.withUnmatchedHash() : delta;
     }
 
     private CompletionStage<WebResponse> cachedResponse(
@@ -77,29 +87,24 @@ final class EurekaQueryHandler {
             Function<RegistrySnapshot, Applications> builder) {
         ResponseFormat format = ResponseFormat.of(request);
         return directory(request, ALL)
-                .thenCompose(directory -> caches.computeIfAbsent(format, any -> new SharedResponseCache(maxAge))
-                        .get(
-                                directory.revision(),
-                                () -> builder.apply(directory).encode(format)))
-                .thenApply(format::response);
+                .thenCompose(directory -> caches.computeIfAbsent(format, any -> new SharedResponseCache(maxAge, memory))
+                        .get(directory.revision(), () -> {
+                            Applications applications = builder.apply(directory);
+                            return SharedBody.render(() -> format.source(applications::write), memory);
+                        }))
+                .thenApply(body -> format.response(body.forClient(
+                        request.headers().find("accept-encoding").orElse("").contains("gzip"))));
     }
 
     CompletionStage<WebResponse> application(WebRequest request) {
         String name = request.parameter("app");
         ResponseFormat format = ResponseFormat.of(request);
         return directory(request, InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name))
-                .thenCompose(directory -> {
+                .thenApply(directory -> {
                     Service service = directory.find(ServiceKey.of(name));
-                    if (service == null) {
-                        return WebErrors.of(404, "application not found: '" + name + "'")
-                                .toFuture();
-                    }
-                    List<InstanceDelta> instances =
-                            service.instances().stream().map(InstanceDelta::of).toList();
-                    return format.response(
-                            instances.size(),
-                            out -> Applications.write(
-                                    out, format, instances.get(0).app(), instances));
+                    return service == null
+                            ? WebErrors.of(404, "application not found: '" + name + "'")
+                            : format.response(Applications.Application.of(service, any -> true)::write);
                 });
     }
 
@@ -111,8 +116,9 @@ final class EurekaQueryHandler {
 
     CompletionStage<WebResponse> instanceById(WebRequest request) {
         String id = request.parameter("id");
-        return directory(request, ALL)
-                .thenApply(directory -> instanceResponse(
+        return scan(
+                request,
+                directory -> instanceResponse(
                         request,
                         Applications.visibleInstances(directory)
                                 .filter(one -> one.instance().id().equals(id))
@@ -125,9 +131,10 @@ final class EurekaQueryHandler {
         if (instance == null) {
             return instanceNotFound(id);
         }
-        ResponseFormat format = ResponseFormat.of(request);
-        return format.response(
-                format.encode(out -> out.write("instance", format.instanceJson(InstanceDelta.of(instance)))));
+        return ResponseFormat.of(request).response((out, format) -> {
+            out.write("instance", format.instanceJson(InstanceDelta.of(instance)));
+            return () -> false;
+        });
     }
 
     static WebResponse instanceNotFound(String id) {
@@ -138,36 +145,45 @@ final class EurekaQueryHandler {
     CompletionStage<WebResponse> byVipAddress(WebRequest request, String field) {
         String vip = request.parameter("vip");
         ResponseFormat format = ResponseFormat.of(request);
-        return directory(request, ALL).thenCompose(directory -> {
-            Applications found =
-                    Applications.matching(directory, one -> InstanceInfoJson.hasVipAddress(vip, one.instance(), field));
-            int instances =
-                    found.byName().values().stream().mapToInt(List::size).sum();
-            return format.response(instances, out -> found.write(out, format));
-        });
+        return scan(
+                request,
+                directory -> format.response(Applications.matching(
+                        directory, one -> InstanceInfoJson.hasVipAddress(vip, one.instance(), field))::write));
     }
 
     /** Lists the status overrides by instance ID. */
     CompletionStage<WebResponse> statusOverrides(WebRequest request) {
-        return directory(request, ALL).thenApply(directory -> {
-            ObjectNode json = JsonNodeFactory.instance.objectNode();
+        return scan(request, directory -> {
+            Map<String, String> byId = new LinkedHashMap<>();
             Applications.visibleInstances(directory)
                     .map(RegisteredInstance::instance)
                     .forEach(instance -> {
                         if (instance.override() != null) {
-                            json.put(instance.id(), instance.override().name());
+                            byId.put(instance.id(), instance.override().name());
                         }
                     });
-            return WebResponse.of(200, WebResponse.JSON, HttpBody.of(json.toString()));
+            if (byId.size() * MAP_ENTRY_BYTES > MemoryBudget.SMALL_BYTES) {
+                request.caller().reserveForWait(byId.size() * MAP_ENTRY_BYTES);
+            }
+            return ResponseFormat.JSON.response((out, format) -> {
+                Iterator<Map.Entry<String, String>> rest = byId.entrySet().iterator();
+                return () -> {
+                    if (rest.hasNext()) {
+                        Map.Entry<String, String> override = rest.next();
+                        out.write(override.getKey(), override.getValue());
+                    }
+                    return rest.hasNext();
+                };
+            });
         });
     }
 
     CompletionStage<WebResponse> serverStatus(WebRequest request) {
         List<String> alarms = registry.alarms();
         ResponseFormat format = ResponseFormat.of(request);
-        return directory(request, ALL).thenApply(directory -> {
+        return scan(request, directory -> {
             Applications all = Applications.all(directory);
-            WebResponse response = format.response(format.encode(out -> {
+            WebResponse response = format.response((out, same) -> {
                 out.beginObject("status");
                 out.beginObject("instanceInfo");
                 out.write("status", alarms.isEmpty() ? "UP" : "DOWN");
@@ -176,10 +192,11 @@ final class EurekaQueryHandler {
                     out.write("alarm", alarms.get(0));
                 }
                 out.write("versions__delta", all.version());
-                out.write("applications", Integer.toString(all.byName().size()));
+                out.write("applications", Integer.toString(all.applications().size()));
                 out.write("apps__hashcode", all.hash());
                 out.endObject();
-            }));
+                return () -> false;
+            });
             return alarms.isEmpty()
                     ? response
                     : new WebResponse(503, response.headers(), response.contentType(), response.content(), null);

@@ -1,6 +1,8 @@
 package io.fairlead.server.adapter.eureka;
 
 import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.registry.InstanceKey;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,7 +18,7 @@ final class EurekaReplicator {
 
     private final List<EurekaPeerClient> peers;
 
-    EurekaReplicator(List<URI> addresses, EurekaRegistrar registrations) {
+    EurekaReplicator(List<URI> addresses, EurekaRegistrar registrations, MemoryBudget memory) {
         if (addresses.isEmpty()) {
             peers = List.of();
             return;
@@ -24,7 +26,12 @@ final class EurekaReplicator {
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         peers = addresses.stream()
-                .map(address -> new EurekaPeerClient(http, address, registrations))
+                .map(address -> new EurekaPeerClient(
+                        http,
+                        address,
+                        () -> registrations.directory(Caller.SERVER),
+                        newer -> registrations.registerReplicated(Caller.SERVER, newer),
+                        memory))
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
@@ -8,6 +10,9 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.eureka.EurekaRules;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
@@ -17,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Serves the Eureka REST API under {@code /eureka}, {@code /eureka/v1} and {@code /eureka/v2}. */
 public final class EurekaRoutes {
@@ -26,17 +32,19 @@ public final class EurekaRoutes {
     private static final List<String> BASES = List.of("/" + ROOT, "/" + ROOT + "/v2", "/" + ROOT + "/v1");
     private static final String DIRTY_TIMESTAMP = "lastDirtyTimestamp";
 
+    private final Replica replica;
     private final EurekaRegistrar registrations;
     private final EurekaQueryHandler queries;
     private final ReplicationBatchHandler replicationHandler;
     private final EurekaReplicator replicator;
 
     /** Creates routes backed by {@code registry}. */
-    public EurekaRoutes(Registry registry, Clock clock, EurekaRules rules) {
+    public EurekaRoutes(Replica replica, Registry registry, Clock clock, EurekaRules rules) {
+        this.replica = replica;
         this.registrations = new EurekaRegistrar(registry, rules);
-        this.queries = new EurekaQueryHandler(registry, clock);
-        this.replicationHandler = new ReplicationBatchHandler(registrations);
-        this.replicator = new EurekaReplicator(rules.peers(), registrations);
+        this.queries = new EurekaQueryHandler(registry, clock, replica.memory());
+        this.replicationHandler = new ReplicationBatchHandler(registrations, replica.memory());
+        this.replicator = new EurekaReplicator(rules.peers(), registrations, replica.memory());
     }
 
     /** Adds the routes. */
@@ -91,11 +99,34 @@ public final class EurekaRoutes {
     }
 
     private CompletionStage<WebResponse> register(WebRequest request) {
-        Instance instance = EurekaBodyParser.parseInstance(request);
-        return registrations.register(request.caller(), instance).thenApply(done -> {
-            replicator.replicate(request, instance.key(), ReplicationAction.REGISTER);
-            return WebResponse.empty(204);
+        return parseInstance(request)
+                .thenCompose(instance -> registrations
+                        .register(request.caller(), instance)
+                        .thenApply(done -> {
+                            replicator.replicate(request, instance.key(), ReplicationAction.REGISTER);
+                            return WebResponse.empty(204);
+                        }));
+    }
+
+    /** A caller who may not write the whole application may have a permission on one instance, which the body names. */
+    private CompletionStage<Instance> parseInstance(WebRequest request) {
+        KeyRange application = EurekaBodyParser.orBadRequest(() -> InstanceKey.ofService(
+                InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, request.parameter("app")));
+        Need mayWriteAll = (rights, attached) -> rights.mayWrite(application);
+        int size = request.body().plain().length;
+        Supplier<CompletionStage<Instance>> parse = () -> EurekaBodyParser.run(size, () -> {
+            EurekaLimits.REGISTRATION.check(size);
+            return EurekaBodyParser.parseInstance(request);
         });
+        if (replica.allows(request.caller(), mayWriteAll)) {
+            return parse.get();
+        }
+        Supplier<CompletionStage<Instance>> authorizeAndParse =
+                () -> replica.read(request.caller(), mayWriteAll, Freshness.LOCAL, Length.SHORT, store -> true)
+                        .thenCompose(any -> parse.get());
+        return size > EurekaBodyParser.MAX_INLINE_BYTES
+                ? authorizeAndParse.get()
+                : parse.get().exceptionallyCompose(malformed -> authorizeAndParse.get());
     }
 
     /** Netflix's client parses any body of a heartbeat's response as an instance, even an error message. */

@@ -95,7 +95,7 @@ final class InstanceInfoJson {
                         (override == InstanceStatus.DRAINING ? InstanceStatus.OUT_OF_SERVICE : override).name());
         writePort(json, instance, "port", instance.port(), 7001);
         writePort(json, instance, "securePort", instance.securePort(), 7002);
-        json.put("countryId", EurekaMetadata.get(instance, EurekaMetadata.COUNTRY, 1));
+        json.put("countryId", EurekaMetadata.getInt(instance, EurekaMetadata.COUNTRY, 1, Integer.MAX_VALUE));
         writeDataCenter(json.putObject("dataCenterInfo"), instance);
         writeLease(json.putObject("leaseInfo"), instance);
         writeMetadata(json.putObject("metadata"), instance);
@@ -103,7 +103,10 @@ final class InstanceInfoJson {
         String changed = Long.toString(instance.change().atMillis());
         json.put(EurekaMetadata.VIP, vip(instance));
         copyExtra(instance, EurekaMetadata.SECURE_VIP, json);
-        json.put("isCoordinatingDiscoveryServer", EurekaMetadata.get(instance, EurekaMetadata.COORDINATING, "false"))
+        json.put(
+                        "isCoordinatingDiscoveryServer",
+                        Boolean.toString(EurekaMetadata.get(instance, EurekaMetadata.COORDINATING, "")
+                                .equals("true")))
                 .put("lastUpdatedTimestamp", changed)
                 .put("lastDirtyTimestamp", Long.toString(dirtyMillis(instance)))
                 .put("actionType", action.name());
@@ -125,7 +128,11 @@ final class InstanceInfoJson {
     private static void writePort(ObjectNode json, Instance instance, String name, int port, int defaultPort) {
         boolean isEnabled = port != 0;
         json.putObject(name)
-                .put("$", isEnabled ? port : EurekaMetadata.get(instance, name, defaultPort))
+                .put(
+                        "$",
+                        isEnabled
+                                ? port
+                                : EurekaMetadata.getInt(instance, name, defaultPort, InstanceInfoParser.MAX_PORT))
                 .put("@enabled", Boolean.toString(isEnabled));
     }
 
@@ -139,7 +146,7 @@ final class InstanceInfoJson {
             ObjectNode metadata = json.putObject("metadata");
             String prefix = EurekaMetadata.key(EurekaMetadata.AMAZON_METADATA_PREFIX);
             instance.extras().forEach((key, value) -> {
-                if (key.startsWith(prefix) && !key.equals(prefix + CLASS_FIELD)) {
+                if (key.startsWith(prefix) && isWritable(key.substring(prefix.length()))) {
                     metadata.put(key.substring(prefix.length()), value);
                 }
             });
@@ -148,7 +155,9 @@ final class InstanceInfoJson {
 
     private static void writeLease(ObjectNode json, Instance instance) {
         long seconds = instance.ttlSeconds() == 0 ? InstanceInfoParser.DEFAULT_TTL_SECONDS : instance.ttlSeconds();
-        json.put("renewalIntervalInSecs", EurekaMetadata.get(instance, EurekaMetadata.RENEWAL_INTERVAL, 30))
+        json.put(
+                        "renewalIntervalInSecs",
+                        EurekaMetadata.getInt(instance, EurekaMetadata.RENEWAL_INTERVAL, 30, Integer.MAX_VALUE))
                 .put("durationInSecs", Math.min(seconds, Integer.MAX_VALUE))
                 .put("registrationTimestamp", instance.registeredMillis())
                 .put("lastRenewalTimestamp", instance.change().atMillis())
@@ -159,7 +168,7 @@ final class InstanceInfoJson {
     /** Eureka clients read the zone from the metadata. */
     private static void writeMetadata(ObjectNode json, Instance instance) {
         instance.metadata().forEach((key, value) -> {
-            if (!key.equals(CLASS_FIELD)) {
+            if (isWritable(key)) {
                 json.put(key, value);
             }
         });
@@ -169,6 +178,11 @@ final class InstanceInfoJson {
         if (json.isEmpty()) {
             json.put(CLASS_FIELD, EMPTY_MAP_CLASS);
         }
+    }
+
+    /** A key that a client cannot parse would cost it the whole list. */
+    private static boolean isWritable(String key) {
+        return !key.equals(CLASS_FIELD) && !EurekaLimits.JSON_KEY.isExceededBy(key.length());
     }
 
     private static boolean isAmazon(Instance instance) {

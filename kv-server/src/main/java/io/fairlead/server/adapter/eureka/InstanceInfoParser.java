@@ -27,7 +27,7 @@ final class InstanceInfoParser {
     static final List<String> DATA_CENTERS = List.of(MY_OWN, AMAZON, "Netflix");
 
     static final int DEFAULT_TTL_SECONDS = 90;
-    private static final int MAX_PORT = 65535;
+    static final int MAX_PORT = 65535;
 
     private final JsonNode json;
     private final Map<String, String> extras = new TreeMap<>();

@@ -1,6 +1,9 @@
 package io.fairlead.server.adapter.eureka;
 
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.time.Clock;
@@ -10,8 +13,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the changes of the last 3 minutes, for clients that cache the registry and fetch a delta every 30 seconds.
@@ -25,47 +28,123 @@ final class RecentChanges {
     private static final long RETENTION_MILLIS = TimeUnit.MINUTES.toMillis(3);
 
     private final Clock clock;
-    private final Map<InstanceKey, TimedEvent> byKey = new LinkedHashMap<>(); // the oldest first
+    private final long maxBytes;
+    private final MemoryBudget.Account account;
+    private final Map<InstanceKey, Change> byKey = new LinkedHashMap<>(); // the oldest first
 
-    private record TimedEvent(long atNanos, RegistryEvent event) {}
+    /** Until this time, a delta lacks a removal for which there was no memory. */
+    private long incompleteUntilNanos = System.nanoTime();
 
-    RecentChanges(Clock clock) {
+    /** {@code removed} is the last state of a removed instance; null after any other change. */
+    private record Change(long atNanos, @Nullable RegisteredInstance removed, long bytes) {}
+
+    RecentChanges(Clock clock, MemoryBudget memory) {
         this.clock = clock;
+        this.maxBytes = memory.maxBytes() / 8;
+        // A reservation for a cache evicts nothing, so the eviction may take the lock that add holds.
+        this.account = memory.open(MemoryBudget.Use.CACHES, this::clear);
     }
 
     synchronized void add(List<RegistryEvent> events) {
         long now = System.nanoTime();
+        evictExpired(now);
         for (RegistryEvent event : events) {
             InstanceKey key = event.instance().instance().key();
-            byKey.remove(key);
-            byKey.put(key, new TimedEvent(now, event));
+            if (Applications.isVisible(key.namespace(), key.group())) {
+                RegisteredInstance removed = event.kind() == RegistryEvent.Kind.LEFT ? event.instance() : null;
+                add(
+                        key,
+                        new Change(
+                                now,
+                                removed,
+                                EurekaLimits.heapBytes(key) + (removed == null ? 0 : heapBytes(removed.instance()))));
+            }
         }
-        evictExpired(now);
+    }
+
+    private void add(InstanceKey key, Change change) {
+        Change outdated = byKey.remove(key);
+        if (outdated != null) {
+            account.release(outdated.bytes);
+        }
+        while (account.bytes() + change.bytes > maxBytes || !account.tryReserve(change.bytes)) {
+            EurekaLimits.RECENT_CHANGES.count();
+            if (byKey.isEmpty()) {
+                recordLoss(change);
+                return;
+            }
+            recordLoss(removeOldest());
+        }
+        byKey.put(key, change);
+    }
+
+    private static long heapBytes(Instance instance) {
+        return 512
+                + 2L * (instance.host().length() + instance.zone().length())
+                + heapBytes(instance.extras())
+                + heapBytes(instance.metadata()) * (instance.overrides() == null ? 1 : 2);
+    }
+
+    private static long heapBytes(Map<String, String> entries) {
+        return entries.entrySet().stream()
+                .mapToLong(entry ->
+                        128L + entry.getKey().length() + entry.getValue().length())
+                .sum();
+    }
+
+    private Change removeOldest() {
+        Iterator<Change> oldestFirst = byKey.values().iterator();
+        Change oldest = oldestFirst.next();
+        oldestFirst.remove();
+        account.release(oldest.bytes);
+        return oldest;
+    }
+
+    /** Any other change is still found by the instance's own timestamp. */
+    private void recordLoss(Change change) {
+        if (change.removed != null) {
+            incompleteUntilNanos = change.atNanos + TimeUnit.MILLISECONDS.toNanos(RETENTION_MILLIS);
+        }
+    }
+
+    private synchronized void clear() {
+        byKey.values().forEach(this::recordLoss);
+        byKey.clear();
+        account.release(account.bytes());
     }
 
     private void evictExpired(long now) {
-        Iterator<TimedEvent> recorded = byKey.values().iterator();
-        while (recorded.hasNext() && now - recorded.next().atNanos > TimeUnit.MILLISECONDS.toNanos(RETENTION_MILLIS)) {
-            recorded.remove();
+        while (!byKey.isEmpty()
+                && now - byKey.values().iterator().next().atNanos > TimeUnit.MILLISECONDS.toNanos(RETENTION_MILLIS)) {
+            removeOldest();
         }
     }
 
+    /** Whether a {@linkplain #delta delta} that was built before this call has all removals. */
+    synchronized boolean isComplete() {
+        return System.nanoTime() - incompleteUntilNanos >= 0;
+    }
+
     /** Returns each changed instance in its current state, and each removed instance in its last state. */
-    synchronized Collection<InstanceDelta> delta(RegistrySnapshot directory) {
+    Collection<InstanceDelta> delta(RegistrySnapshot directory) {
         long now = clock.millis();
-        evictExpired(System.nanoTime());
+        Map<InstanceKey, Change> recorded = copy();
         List<InstanceDelta> changes = new ArrayList<>();
-        Set<InstanceKey> recorded = byKey.keySet();
         Applications.visibleInstances(directory)
                 .filter(one -> one.instance().change().atMillis() >= now - RETENTION_MILLIS
-                        || recorded.contains(one.instance().key()))
+                        || recorded.containsKey(one.instance().key()))
                 .forEach(one -> changes.add(InstanceDelta.of(one)));
-        byKey.forEach((key, last) -> {
-            boolean isGone = last.event.kind() == RegistryEvent.Kind.LEFT && directory.find(key) == null;
-            if (isGone && Applications.isVisible(key.namespace(), key.group())) {
-                changes.add(new InstanceDelta(last.event.instance(), ActionType.DELETED));
+        recorded.forEach((key, last) -> {
+            if (last.removed != null && directory.find(key) == null) {
+                changes.add(new InstanceDelta(last.removed, ActionType.DELETED));
             }
         });
         return changes;
+    }
+
+    /** The registry's thread must not wait for the lock while a delta visits all instances. */
+    private synchronized Map<InstanceKey, Change> copy() {
+        evictExpired(System.nanoTime());
+        return new LinkedHashMap<>(byKey);
     }
 }

@@ -1,19 +1,19 @@
 package io.fairlead.server.adapter.eureka;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,43 +28,71 @@ import org.jspecify.annotations.Nullable;
 final class ReplicationBatchHandler {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    private final EurekaRegistrar registrations;
+    /** The heap of parsed messages, as a multiple of their text. The limit on JSON tokens caps it. */
+    private static final long HEAP_FACTOR = 12;
 
-    ReplicationBatchHandler(EurekaRegistrar registrations) {
+    private static final long MAX_HEAP_BYTES = 12 << 20;
+
+    private final EurekaRegistrar registrations;
+    private final MemoryBudget memory;
+
+    /** The outcome of one message, with this member's instance if the peer's copy is outdated. */
+    private record Result(int status, @Nullable RegisteredInstance newer) {
+        JsonNode toJson() {
+            ObjectNode json = JSON.objectNode().put("statusCode", status);
+            return newer == null ? json : json.set("responseEntity", InstanceInfoJson.full(newer, ActionType.MODIFIED));
+        }
+    }
+
+    ReplicationBatchHandler(EurekaRegistrar registrations, MemoryBudget memory) {
         this.registrations = registrations;
+        this.memory = memory;
     }
 
     CompletionStage<WebResponse> respond(WebRequest request) {
-        Map<String, CompletionStage<ObjectNode>> lastByInstance = new HashMap<>();
-        List<CompletionStage<ObjectNode>> responses = new ArrayList<>();
-        for (JsonNode message : EurekaBodyParser.parse(request.body().plain()).path("replicationList")) {
+        byte[] body = request.body().plain();
+        MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES);
+        if (body.length * HEAP_FACTOR > MemoryBudget.SMALL_BYTES) {
+            account.reserve(Math.min(MAX_HEAP_BYTES, body.length * HEAP_FACTOR));
+        }
+        return EurekaBodyParser.run(
+                        body.length, () -> EurekaBodyParser.parse(body).path("replicationList"))
+                .thenCompose(messages -> applyAll(request.caller(), messages))
+                .whenComplete((results, failure) -> account.close())
+                .thenApply(results -> ResponseFormat.JSON.response((out, format) -> {
+                    out.beginList("responseList");
+                    Iterator<Result> rest = results.iterator();
+                    return () -> {
+                        boolean hasMore = rest.hasNext();
+                        if (hasMore) {
+                            out.write("responseList", rest.next().toJson());
+                        } else {
+                            out.endList();
+                        }
+                        return hasMore;
+                    };
+                }));
+    }
+
+    private CompletionStage<List<Result>> applyAll(Caller peer, JsonNode messages) {
+        EurekaLimits.BATCH_MESSAGES.check(messages.size());
+        Map<String, CompletableFuture<Result>> lastByInstance = new HashMap<>();
+        List<CompletableFuture<Result>> results = new ArrayList<>();
+        for (JsonNode message : messages) {
             String instance =
                     message.path("appName").asText() + "/" + message.path("id").asText();
-            CompletionStage<ObjectNode> response = lastByInstance
-                    .getOrDefault(instance, CompletableFuture.completedFuture(JSON.objectNode()))
-                    .thenCompose(before -> apply(request.caller(), ReplicationMessage.parse(message)))
-                    .exceptionally(failure -> respond(WebErrors.of(failure).status(), null));
-            lastByInstance.put(instance, response);
-            responses.add(response);
+            CompletableFuture<Result> result = lastByInstance
+                    .getOrDefault(instance, CompletableFuture.completedFuture(new Result(200, null)))
+                    .thenCompose(before -> apply(peer, ReplicationMessage.parse(message)))
+                    .exceptionally(failure -> new Result(WebErrors.of(failure).status(), null));
+            lastByInstance.put(instance, result);
+            results.add(result);
         }
-        return CompletableFuture.allOf(responses.stream()
-                        .map(CompletionStage::toCompletableFuture)
-                        .toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> {
-                    ObjectNode json = JSON.objectNode();
-                    ArrayNode list = json.putArray("responseList");
-                    responses.forEach(
-                            response -> list.add(response.toCompletableFuture().join()));
-                    return WebResponse.of(200, WebResponse.JSON, HttpBody.of(json.toString()));
-                });
+        return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> results.stream().map(CompletableFuture::join).toList());
     }
 
-    private static ObjectNode respond(int status, @Nullable ObjectNode instance) {
-        ObjectNode response = JSON.objectNode().put("statusCode", status);
-        return instance == null ? response : response.set("responseEntity", instance);
-    }
-
-    private CompletionStage<ObjectNode> apply(Caller peer, ReplicationMessage message) {
+    private CompletionStage<Result> apply(Caller peer, ReplicationMessage message) {
         InstanceKey key = message.key();
         return switch (message.action()) {
             case HEARTBEAT -> renew(peer, key, message.dirtyMillis());
@@ -78,21 +106,20 @@ final class ReplicationBatchHandler {
         };
     }
 
-    private static CompletionStage<ObjectNode> respond(CompletionStage<Boolean> change) {
-        return change.thenApply(isKnown -> respond(isKnown ? 200 : 404, null));
+    private static CompletionStage<Result> respond(CompletionStage<Boolean> change) {
+        return change.thenApply(isKnown -> new Result(isKnown ? 200 : 404, null));
     }
 
     /** If the peer's copy is outdated, responds with 409 and the current instance. */
-    private CompletionStage<ObjectNode> renew(Caller peer, InstanceKey key, long dirtyMillis) {
+    private CompletionStage<Result> renew(Caller peer, InstanceKey key, long dirtyMillis) {
         return registrations
                 .renew(peer, key, dirtyMillis)
                 .thenCompose(isKnown -> isKnown
                         ? registrations
                                 .find(peer, key)
-                                .thenApply(known -> isNewer(known, dirtyMillis)
-                                        ? respond(409, InstanceInfoJson.full(known, ActionType.MODIFIED))
-                                        : respond(200, null))
-                        : CompletableFuture.completedFuture(respond(404, null)));
+                                .thenApply(known ->
+                                        isNewer(known, dirtyMillis) ? new Result(409, known) : new Result(200, null))
+                        : CompletableFuture.completedFuture(new Result(404, null)));
     }
 
     private static boolean isNewer(@Nullable RegisteredInstance known, long dirtyMillis) {

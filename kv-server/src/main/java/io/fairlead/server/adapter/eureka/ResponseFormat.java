@@ -1,14 +1,13 @@
 package io.fairlead.server.adapter.eureka;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * The response format that a client has requested.
@@ -17,12 +16,17 @@ import java.util.concurrent.CompletionStage;
  * @param isCompact whether to omit the fields that are not needed to reach an instance
  */
 record ResponseFormat(boolean isJson, boolean isCompact) {
-    private static final String XML = "application/xml";
-    private static final int ASYNC_THRESHOLD = 200;
+    static final ResponseFormat JSON = new ResponseFormat(true, false);
 
-    /** Writes the body of a response. */
+    private static final String XML = "application/xml";
+
+    /** Longer responses are streamed, off the event loop. */
+    private static final int MAX_INLINE_BYTES = 256 << 10;
+
+    /** Writes the body of a response. It may be opened more than once. */
     interface BodyWriter {
-        void write(DocumentWriter out) throws IOException;
+        /** Writes the beginning, and returns the step that writes the rest. */
+        BodySource.Step open(DocumentWriter out, ResponseFormat format) throws IOException;
     }
 
     static ResponseFormat of(WebRequest request) {
@@ -38,21 +42,38 @@ record ResponseFormat(boolean isJson, boolean isCompact) {
                 : InstanceInfoJson.full(delta.registered(), delta.action());
     }
 
-    HttpBody encode(BodyWriter body) {
+    BodySource source(BodyWriter body) {
+        return BodySource.of(writer(body));
+    }
+
+    private BodySource.Writer writer(BodyWriter body) {
+        return bytes -> {
+            DocumentWriter out = isJson ? new JsonDocumentWriter(bytes) : new XmlDocumentWriter(bytes);
+            BodySource.Step step = body.open(out, this);
+            return () -> {
+                boolean hasMore = step.writeNext();
+                if (!hasMore) {
+                    out.close();
+                }
+                return hasMore;
+            };
+        };
+    }
+
+    /** Builds a response, or streams it if it is large. */
+    WebResponse response(BodyWriter body) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DocumentWriter out = isJson ? new JsonDocumentWriter(bytes) : new XmlDocumentWriter(bytes)) {
-            body.write(out);
+        try {
+            BodySource.Step step = writer(body).open(bytes);
+            while (step.writeNext()) {
+                if (bytes.size() > MAX_INLINE_BYTES) {
+                    return response(HttpBody.streamed(source(body)));
+                }
+            }
         } catch (IOException e) {
             throw new IllegalStateException("cannot serialize the response", e);
         }
-        return HttpBody.of(bytes.toByteArray());
-    }
-
-    /** Builds a response with the given number of instances. A large one is encoded off the event loop. */
-    CompletionStage<WebResponse> response(int instances, BodyWriter body) {
-        return instances > ASYNC_THRESHOLD
-                ? CompletableFuture.supplyAsync(() -> response(encode(body)))
-                : response(encode(body)).toFuture();
+        return response(HttpBody.of(bytes.toByteArray()));
     }
 
     WebResponse response(HttpBody content) {

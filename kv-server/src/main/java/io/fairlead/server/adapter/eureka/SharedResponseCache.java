@@ -1,6 +1,11 @@
 package io.fairlead.server.adapter.eureka;
 
-import io.fairlead.server.api.http.HttpBody;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.fairlead.server.limits.BudgetedCache;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,28 +16,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches one large, frequently requested response. It is built and compressed once per registry revision, and requests
  * for a newer revision that arrive during a build share the next one. Under continuous changes, building uses about 10%
- * of one thread, with a cooldown of at most 1 second between builds.
+ * of one thread, with a cooldown of at most 1 second between builds. The memory budget may drop the response.
  *
- * <p><b>Threads:</b> any; responses are built on the common fork-join pool.
+ * <p><b>Threads:</b> any; responses are built on {@link WorkerPools#RENDER}.
  */
 final class SharedResponseCache {
     private static final int COOLDOWN_FACTOR = 9;
     private static final long MAX_COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final String KEY = "";
 
     private final long maxAgeNanos;
+    private final BudgetedCache<String, Built> cache;
 
-    private long latestRevision = -1;
-    private Supplier<HttpBody> latestBuilder = () -> HttpBody.NONE;
+    private @Nullable Build running;
+    private @Nullable Build next;
+    private long cooldownEndNanos = System.nanoTime();
 
-    private long revision = -1;
-    private CompletableFuture<HttpBody> content = CompletableFuture.completedFuture(HttpBody.NONE);
-    private long buildStartNanos;
-    private volatile long cooldownEndNanos = System.nanoTime();
-    private @Nullable CompletableFuture<HttpBody> nextBuild;
+    private record Built(long revision, long startNanos, SharedBody body) {}
+
+    private record Build(
+            long revision, Supplier<CompletionStage<SharedBody>> builder, CompletableFuture<SharedBody> result) {}
 
     /** Creates a cache whose response is valid for {@code maxAge} while the registry does not change. */
-    SharedResponseCache(Duration maxAge) {
+    SharedResponseCache(Duration maxAge, MemoryBudget memory) {
         this.maxAgeNanos = maxAge.toNanos();
+        this.cache = new BudgetedCache<>(memory);
     }
 
     /**
@@ -40,45 +48,61 @@ final class SharedResponseCache {
      *
      * @param builder builds the response for this revision, unless a newer one is requested before the build starts
      */
-    synchronized CompletionStage<HttpBody> get(long minRevision, Supplier<HttpBody> builder) {
-        if (minRevision >= latestRevision) {
-            latestRevision = minRevision;
-            latestBuilder = builder;
+    synchronized CompletionStage<SharedBody> get(long minRevision, Supplier<CompletionStage<SharedBody>> builder) {
+        Built built = cache.get(KEY);
+        if (built != null && built.revision >= minRevision && System.nanoTime() - built.startNanos < maxAgeNanos) {
+            return completedFuture(built.body);
         }
-        boolean isFresh = revision >= minRevision && System.nanoTime() - buildStartNanos < maxAgeNanos;
-        if (isFresh && !content.isCompletedExceptionally()) {
-            return content;
+        if (running != null && running.revision >= minRevision) {
+            return running.result;
         }
-        if (nextBuild == null) {
-            nextBuild = content.handle((built, failure) -> true)
-                    .thenComposeAsync(any -> startBuild(), this::runAfterCooldown);
+        if (next == null) {
+            next = new Build(minRevision, builder, new CompletableFuture<>());
+            if (running == null) {
+                scheduleBuild();
+            }
+        } else if (minRevision > next.revision) {
+            next = new Build(minRevision, builder, next.result);
         }
-        return nextBuild;
+        return next.result;
     }
 
-    private void runAfterCooldown(Runnable task) {
+    private void scheduleBuild() {
         long leftNanos = cooldownEndNanos - System.nanoTime();
-        CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS).execute(task);
+        CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS, WorkerPools.RENDER)
+                .execute(this::build);
     }
 
-    private synchronized CompletableFuture<HttpBody> startBuild() {
-        Supplier<HttpBody> builder = latestBuilder;
-        nextBuild = null;
-        revision = latestRevision;
-        buildStartNanos = System.nanoTime();
-        cooldownEndNanos = buildStartNanos;
-        content = CompletableFuture.supplyAsync(() -> buildAndCompress(builder));
-        return content;
-    }
-
-    private HttpBody buildAndCompress(Supplier<HttpBody> builder) {
+    private void build() {
+        Build build = takeNext();
         long startNanos = System.nanoTime();
-        HttpBody built = builder.get();
-        if (built.isWorthCompressing()) {
-            built.compressed();
+        var unused = completedFuture(build.builder).thenCompose(Supplier::get).whenComplete((body, failure) -> {
+            onBuilt(build, startNanos, body);
+            if (failure == null) {
+                build.result.complete(body);
+            } else {
+                build.result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private synchronized Build takeNext() {
+        Build build = requireNonNull(next);
+        running = build;
+        next = null;
+        cache.remove(KEY);
+        return build;
+    }
+
+    private synchronized void onBuilt(Build build, long startNanos, @Nullable SharedBody body) {
+        if (body != null) {
+            cache.put(KEY, new Built(build.revision, startNanos, body), body.bytes());
         }
         long now = System.nanoTime();
         cooldownEndNanos = now + Math.min(COOLDOWN_FACTOR * (now - startNanos), MAX_COOLDOWN_NANOS);
-        return built;
+        running = null;
+        if (next != null) {
+            scheduleBuild();
+        }
     }
 }

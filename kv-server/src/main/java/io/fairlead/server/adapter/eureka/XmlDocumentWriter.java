@@ -103,9 +103,11 @@ final class XmlDocumentWriter implements DocumentWriter {
         for (Map.Entry<String, JsonNode> entry : metadata.properties()) {
             if (entry.getKey().equals(InstanceInfoJson.CLASS_FIELD)) {
                 xml.writeAttribute("class", entry.getValue().asText());
-            } else if (!entry.getKey().isEmpty()) {
-                writeElement(
-                        XmlNameEscaper.escape(entry.getKey()), entry.getValue().asText());
+                continue;
+            }
+            String name = XmlNameEscaper.escape(entry.getKey());
+            if (!name.isEmpty() && !EurekaLimits.XML_KEY.isExceededBy(name.length())) {
+                writeElement(name, entry.getValue().asText());
             }
         }
     }

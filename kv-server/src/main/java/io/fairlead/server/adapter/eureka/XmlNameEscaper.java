@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.eureka;
 
+import java.util.HexFormat;
+
 /**
  * Converts between metadata keys and XML element names. Invalid characters are escaped as in XStream, the format that
  * Eureka servers and clients read.
@@ -20,7 +22,7 @@ final class XmlNameEscaper {
             } else if (i == 0 ? isNameStart(c) : isNamePart(c)) {
                 escaped.append(c);
             } else {
-                escaped.append("_.").append(String.format("%04x", (int) c));
+                escaped.append("_.").append(HexFormat.of().toHexDigits(c));
             }
         }
         return escaped.toString();

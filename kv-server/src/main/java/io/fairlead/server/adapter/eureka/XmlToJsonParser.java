@@ -13,10 +13,10 @@ import javax.xml.stream.XMLStreamReader;
 
 /** Parses XML into the tree that the same client would have sent as JSON; see {@link XmlDocumentWriter}. */
 final class XmlToJsonParser {
-    /** Twice the nesting depth of an instance document. */
-    private static final int MAX_DEPTH = 8;
 
     private static final XMLInputFactory FACTORY = factory();
+
+    private int nodes;
 
     private XmlToJsonParser() {}
 
@@ -36,15 +36,19 @@ final class XmlToJsonParser {
                 FACTORY.createXMLStreamReader(new StringReader(new String(bytes, StandardCharsets.UTF_8)));
         xml.nextTag();
         ObjectNode document = JsonNodeFactory.instance.objectNode();
-        document.set(xml.getLocalName(), parseElement(xml, 1));
+        document.set(xml.getLocalName(), new XmlToJsonParser().parseElement(xml, 1));
         return document;
     }
 
-    private static JsonNode parseElement(XMLStreamReader xml, int depth) throws XMLStreamException {
-        if (depth > MAX_DEPTH) {
+    private JsonNode parseElement(XMLStreamReader xml, int depth) throws XMLStreamException {
+        if (EurekaLimits.XML_DEPTH.isExceededBy(depth)) {
             throw new XMLStreamException(
-                    "elements are nested more than " + MAX_DEPTH + " levels deep", xml.getLocation());
+                    "elements are nested more than " + EurekaLimits.XML_DEPTH.max() + " levels deep (limit "
+                            + EurekaLimits.XML_DEPTH.name() + ")",
+                    xml.getLocation());
         }
+        nodes += 1 + xml.getAttributeCount() + xml.getNamespaceCount();
+        EurekaLimits.XML_NODES.check(nodes);
         ObjectNode fields = JsonNodeFactory.instance.objectNode();
         for (int i = 0; i < xml.getAttributeCount(); i++) {
             fields.put("@" + xml.getAttributeLocalName(i), xml.getAttributeValue(i));

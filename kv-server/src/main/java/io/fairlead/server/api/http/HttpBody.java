@@ -43,6 +43,13 @@ public final class HttpBody {
         return new HttpBody(bytes, null);
     }
 
+    /** Wraps bytes that are compressed already. The body is only for clients that accept gzip. */
+    public static HttpBody ofGzip(byte[] bytes) {
+        HttpBody body = new HttpBody(bytes, null);
+        body.compressed = bytes;
+        return body;
+    }
+
     /** A body of text in UTF-8. */
     public static HttpBody of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
@@ -55,7 +62,7 @@ public final class HttpBody {
 
     /** Returns whether the body is large enough to benefit from compression. */
     public boolean isWorthCompressing() {
-        return plain.length >= MIN_COMPRESSION_BYTES;
+        return plain.length >= MIN_COMPRESSION_BYTES || isCompressed();
     }
 
     /** Returns whether the compressed form is already cached. */

@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.eureka;
 
-import org.xbill.DNS.Name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
