@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.nacos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
@@ -31,7 +32,7 @@ record ConfigSearch(ConfigCenter center) {
                                 .map(DocumentSnapshot::id)
                                 .filter(id -> name.test(id.name()) && group.test(id.group()))
                                 .toList()))
-                .thenApply(found -> {
+                .thenCompose(found -> {
                     List<DocumentId> page = request.page(found);
                     long keptBytes = page.stream()
                             .mapToLong(id -> 192
@@ -45,7 +46,9 @@ record ConfigSearch(ConfigCenter center) {
                     }
                     String head =
                             NacosConfigRoutes.pageHead(request, found.size()).toString();
-                    return WebResponse.of(200, NacosHttpApi.JSON, HttpBody.streamed(new Page(center, head, page)));
+                    return new Page(center, head, page)
+                            .toBody()
+                            .thenApply(body -> WebResponse.of(200, NacosHttpApi.JSON, body));
                 });
     }
 
@@ -71,40 +74,58 @@ record ConfigSearch(ConfigCenter center) {
     /** Reads as the server: the listing has authorized the caller, and a rate limit must not cut a response short. */
     private static final class Page implements BodySource {
         private final ConfigCenter center;
-        private final String head;
+
         private final List<DocumentId> ids;
+        private StringBuilder text = new StringBuilder();
         private int position;
         private boolean hasItems;
 
         Page(ConfigCenter center, String head, List<DocumentId> ids) {
             this.center = center;
-            this.head = head;
+            text.append(head, 0, head.length() - 1).append(",\"pageItems\":[");
             this.ids = ids;
+        }
+
+        /** Returns a plain body if the page is small. */
+        CompletionStage<HttpBody> toBody() {
+            return fill().thenApply(any ->
+                    position == ids.size() ? HttpBody.of(takeChunk().bytes()) : HttpBody.streamed(this));
         }
 
         @Override
         public CompletionStage<Chunk> next() {
-            return center.read(
-                            Caller.SERVER, ids.subList(position, Math.min(ids.size(), position + DOCUMENTS_PER_READ)))
-                    .thenApply(this::render);
+            return fill().thenApply(any -> takeChunk());
         }
 
-        private Chunk render(List<DocumentSnapshot> documents) {
-            StringBuilder text = new StringBuilder();
-            if (position == 0) {
-                text.append(head, 0, head.length() - 1).append(",\"pageItems\":[");
+        private CompletionStage<Boolean> fill() {
+            if (position == ids.size() || text.length() >= CHUNK_BYTES) {
+                return completedFuture(true);
             }
-            for (int i = 0; i < documents.size() && text.length() < CHUNK_BYTES; i++, position++) {
-                DocumentSnapshot one = documents.get(i);
-                if (one.isPublished()) {
-                    text.append(hasItems ? "," : "")
-                            .append(NacosConfigRoutes.toJson(
-                                    one.id(), one.requireDocument().current()));
-                    hasItems = true;
-                }
+            return center.read(
+                            Caller.SERVER, ids.subList(position, Math.min(ids.size(), position + DOCUMENTS_PER_READ)))
+                    .thenCompose(documents -> {
+                        documents.stream()
+                                .takeWhile(any -> text.length() < CHUNK_BYTES)
+                                .forEach(this::append);
+                        return fill();
+                    });
+        }
+
+        private void append(DocumentSnapshot one) {
+            position++;
+            if (one.isPublished()) {
+                text.append(hasItems ? "," : "")
+                        .append(NacosConfigRoutes.toJson(
+                                one.id(), one.requireDocument().current()));
+                hasItems = true;
             }
+        }
+
+        private Chunk takeChunk() {
             boolean isLast = position == ids.size();
-            return new Chunk(text.append(isLast ? "]}" : "").toString().getBytes(UTF_8), isLast);
+            byte[] bytes = text.append(isLast ? "]}" : "").toString().getBytes(UTF_8);
+            text = new StringBuilder();
+            return new Chunk(bytes, isLast);
         }
     }
 }
