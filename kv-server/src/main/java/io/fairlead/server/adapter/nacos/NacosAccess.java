@@ -2,14 +2,12 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -23,11 +21,6 @@ record NacosAccess(Replica replica) {
         return replica.allows(caller, need)
                 ? completedFuture(true)
                 : replica.read(caller, need, Freshness.LOCAL, Length.SHORT, store -> true);
-    }
-
-    /** Fails unless the caller may write all the keys. */
-    CompletionStage<Boolean> requireWrite(Caller caller, List<KeyRange> keys) {
-        return require(caller, (rights, attached) -> keys.stream().allMatch(rights::mayWrite));
     }
 
     /** Runs a parser on a thread that suits the size of its input. */

@@ -33,7 +33,7 @@ public final class NacosAdapter {
         catalog = new NacosCatalog(registry, new ServiceMetadataStore(replica));
         subscribers = new ServiceSubscribers(catalog, worker, replica.memory());
         pushes = new UdpPushService(subscribers, replica.memory());
-        documents = new NacosConfigService(center, access);
+        documents = new NacosConfigService(center);
         listeners = new ConfigListenerRegistry(center);
         grpcService = new NacosRpcs(
                 access,

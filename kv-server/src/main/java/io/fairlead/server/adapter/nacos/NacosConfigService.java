@@ -17,7 +17,6 @@ import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.Document;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
-import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import io.fairlead.server.service.configcenter.EditRequest;
@@ -31,9 +30,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Applies Nacos semantics to the config center, for both HTTP and gRPC clients. */
-record NacosConfigService(ConfigCenter center, NacosAccess access, UpdateQueues<DocumentId> queues) {
-    NacosConfigService(ConfigCenter center, NacosAccess access) {
-        this(center, access, new UpdateQueues<>());
+record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) {
+    NacosConfigService(ConfigCenter center) {
+        this(center, new UpdateQueues<>());
     }
 
     /** A publish request. All fields except the content may be empty. */
@@ -54,7 +53,8 @@ record NacosConfigService(ConfigCenter center, NacosAccess access, UpdateQueues<
             throw new IllegalArgumentException("content is blank");
         }
         NacosLimits.METADATA.check(publication.betaIps.length());
-        return access.requireWrite(caller, List.of(DocumentScope.of(id).range()))
+        center.checkLength(publication.content.length());
+        return center.authorizeEdits(caller, List.of(id))
                 .thenCompose(any -> WorkerPools.costly(
                         publication.content.length(), () -> draft(id, publication.type, publication.content)))
                 .thenCompose(draft -> update(id, () -> publishOnce(caller, id, publication, draft)));

@@ -144,9 +144,8 @@ record ZipImporter(ConfigCenter center, NacosAccess access, MemoryBudget memory)
         List<Step> changes =
                 steps.stream().filter(step -> step.effect != Effect.SAME).toList();
         ExportZipParser files = new ExportZipParser(zip);
-        CompletionStage<?> done = access.requireWrite(
-                caller,
-                changes.stream().map(step -> DocumentScope.of(step.id).range()).toList());
+        CompletionStage<?> done =
+                center.authorizeEdits(caller, changes.stream().map(Step::id).toList());
         for (Step step : changes) {
             done = done.thenCompose(
                             any -> WorkerPools.costly(NacosLimits.IMPORT_DOCUMENT.max(), () -> files.draft(step.item)))
