@@ -7,6 +7,7 @@ import io.fairlead.chaos.input.Mutations;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.rpc.Rpcs;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -55,7 +56,13 @@ class BrokenConnectionTest {
         }
         frontEnd = TransportServer.open(
                 List.of(new HostPortUrl("127.0.0.1", port)),
-                new GrpcDispatcher(rpcs, 1 << 20, () -> true, Duration.ofSeconds(1)),
+                new GrpcDispatcher(
+                        rpcs,
+                        ClientMemory.of(MemoryBudget.forHeap()),
+                        Admission.EVERYBODY,
+                        1 << 20,
+                        () -> true,
+                        Duration.ofSeconds(1)),
                 request -> request.response().end());
     }
 

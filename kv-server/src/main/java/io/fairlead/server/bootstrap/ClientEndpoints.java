@@ -21,8 +21,11 @@ import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.rpc.Tracer;
+import io.fairlead.server.transport.Admission;
 import io.fairlead.server.transport.BrowserPolicy;
+import io.fairlead.server.transport.ClientMemory;
 import io.fairlead.server.transport.GrpcDispatcher;
+import io.fairlead.server.transport.HttpDispatcher;
 import io.fairlead.server.transport.OpsEndpoints;
 import io.fairlead.server.transport.TransportServer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -72,8 +75,17 @@ public record ClientEndpoints(
                 AdapterWiring.start(consensus, storeServices, tls.peers(), rpcs, authenticator, adapterPorts, startup);
         RegistryMetrics.register(registry, storeServices.selfPreservation());
 
+        ClientMemory memory = ClientMemory.of(replica.memory());
+        Admission admission = caller -> EtcdServices.needsToken(caller.call())
+                ? replica.authenticate(caller)
+                : Admission.EVERYBODY.admit(caller);
         GrpcDispatcher grpc = new GrpcDispatcher(
-                rpcs, config.maxMessageBytes(), () -> replica.standing().hasLeader(), config.electionTimeout());
+                rpcs,
+                memory,
+                admission,
+                config.maxMessageBytes(),
+                () -> replica.standing().hasLeader(),
+                config.electionTimeout());
         StoreMetrics.register(
                 registry,
                 consensus.store(),
@@ -83,16 +95,21 @@ public record ClientEndpoints(
         CallMetrics.register(registry, rpcs);
         LimitMetrics.register(registry, AllLimits.GROUPS, replica.memory());
         LimitMetrics.register(registry, replica.indexes());
-        Gateway gateway = new Gateway(rpcs, config.maxMessageBytes());
+        Gateway gateway = new Gateway(rpcs, memory, admission, config.maxMessageBytes());
         RejectionMetrics.register(
                 registry,
                 replica.refusals(),
-                grpc::refusedRequests,
-                () -> grpc.closedConnections() + gateway.closedConnections());
+                memory.requests()::rejectedRequests,
+                memory.responses()::disconnectedClients);
         OpsEndpoints opsEndpoints = new OpsEndpoints(replica, registry);
         BasicAuthenticator basic = new BasicAuthenticator(authenticator);
 
-        HttpPortRouting routing = new HttpPortRouting(config, opsEndpoints, gateway, basic, routes, tracer);
+        HttpPortRouting routing = new HttpPortRouting(
+                config,
+                opsEndpoints,
+                gateway,
+                routes,
+                served -> new HttpDispatcher(served, replica, basic, memory, config.maxMessageBytes(), tracer));
         TransportServer frontEnd = TransportServer.open(
                 config,
                 tls.clients(),

@@ -2,6 +2,7 @@ package io.fairlead.server.common;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,7 +19,10 @@ public final class Json {
 
     /** The common settings, for a mapper whose format needs further ones. */
     public static JsonMapper.Builder builder() {
-        return JsonMapper.builder()
+        // Jackson would keep thousands of field names between parses, and clients choose them and their length.
+        return JsonMapper.builder(JsonFactory.builder()
+                        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                        .build())
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }

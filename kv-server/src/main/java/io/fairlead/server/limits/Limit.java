@@ -84,13 +84,13 @@ public final class Limit {
     /** Counts and returns the error for a request that will never fit. {@code actualMax} includes the unit. */
     public LimitExceededException tooLarge(String actualMax) {
         count();
-        return new LimitExceededException(message(actualMax), false);
+        return new LimitExceededException(this, message(actualMax), false);
     }
 
     /** Counts and returns the error for a request that may succeed later. {@code actualMax} includes the unit. */
     public LimitExceededException busy(String actualMax) {
         count();
-        return new LimitExceededException(message(actualMax) + "; retry later", true);
+        return new LimitExceededException(this, message(actualMax) + "; retry later", true);
     }
 
     private String message(String actualMax) {

@@ -4,11 +4,18 @@ package io.fairlead.server.limits;
 public final class LimitExceededException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final String limitName;
     private final boolean isTemporary;
 
-    LimitExceededException(String message, boolean isTemporary) {
+    LimitExceededException(Limit limit, String message, boolean isTemporary) {
         super(message, null, false, false);
+        this.limitName = limit.name();
         this.isTemporary = isTemporary;
+    }
+
+    /** Whether this error is about that limit. */
+    public boolean isAbout(Limit limit) {
+        return limitName.equals(limit.name());
     }
 
     /** Whether the same request may succeed later, or at another member. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * is charged to an {@link Account}.
  *
  * <p>When memory is short, the budget first drops caches. It then evicts the accounts of clients that send or read too
- * slowly, the largest first. If that is not enough, the reservation fails. Subscriptions are never evicted.
+ * slowly, the largest first. If that is not enough, the reservation fails.
  */
 public final class MemoryBudget {
     /** An account up to this size may use the part of a share that is closed to larger ones. */
@@ -35,7 +35,7 @@ public final class MemoryBudget {
     /** What memory is used for. */
     public enum Use {
         /** Requests that are being received or processed. */
-        REQUESTS(4, MemoryLimits.REQUESTS),
+        REQUESTS(2, MemoryLimits.REQUESTS),
         /** Responses that are being built, or that the client has not read. */
         RESPONSES(1, MemoryLimits.BUDGET),
         /** Responses that are kept for other clients. */
@@ -206,6 +206,11 @@ public final class MemoryBudget {
             return use.limit.busy(LimitGroup.formatBytes(maxBytes(use) >> 10 << 10) + " on this member");
         }
 
+        /** Counts a reservation that has failed, where the protocol has no place for a message. */
+        public void countExceeded() {
+            use.limit.count();
+        }
+
         /** Reserves memory if it is available. A closed account reserves nothing. */
         public boolean tryReserve(long more) {
             List<Runnable> evictions = List.of();
@@ -271,6 +276,11 @@ public final class MemoryBudget {
             isBusy = busy;
         }
 
+        /** Whether the client has been sending or reading too slowly. */
+        public boolean isSlow() {
+            return !isBusy && isSlow(nanoTime.getAsLong());
+        }
+
         private boolean isSlow(long now) {
             return now - dueNanos >= 0;
         }
@@ -318,7 +328,9 @@ public final class MemoryBudget {
                 isClosed = true;
                 long disconnected = disconnectedClients + 1;
                 disconnectedClients = disconnected;
-                MemoryLimits.SLOW_CLIENT.count();
+                if (use != Use.REQUESTS) { // A request is counted with the error that it gets.
+                    MemoryLimits.SLOW_CLIENT.count();
+                }
             }
             return requireNonNull(onEvicted);
         }

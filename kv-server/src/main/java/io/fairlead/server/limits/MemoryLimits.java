@@ -14,7 +14,7 @@ public final class MemoryLimits {
     static final Limit REQUESTS = GROUP.variable(
             "request_memory_bytes",
             "Memory for requests that are being received or processed",
-            "1/4 of the budget",
+            "1/2 of the budget",
             "Clients that do not send are disconnected. Other requests wait.");
     static final Limit CACHES = GROUP.variable(
             "cache_memory_bytes", "Memory for cached responses", "1/2 of the budget", "Older responses are dropped.");
@@ -47,9 +47,12 @@ public final class MemoryLimits {
             "ms",
             "The client is disconnected.");
 
-    static final Limit JSON_TOKENS =
+    /** The size of a JSON request, in tokens. */
+    public static final Limit JSON_TOKENS =
             GROUP.number("json_tokens", "Number of names, values and brackets in a JSON request", 200_000, "");
-    static final Limit JSON_DEPTH = GROUP.number("json_depth", "Nesting in a JSON request", 100, "levels");
+
+    /** The nesting of a JSON request. */
+    public static final Limit JSON_DEPTH = GROUP.number("json_depth", "Nesting in a JSON request", 100, "levels");
 
     static final Limit PROTOBUF_FIELDS =
             GROUP.variable("protobuf_fields", "Number of fields in a gRPC request", "1 per 2 KiB of the heap", "");

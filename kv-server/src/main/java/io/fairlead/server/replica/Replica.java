@@ -551,6 +551,23 @@ public final class Replica implements AutoCloseable {
         return read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, any -> slowCalls.last());
     }
 
+    /**
+     * Checks that a caller has valid credentials, if authentication is enabled. Only a rejection is audited, and no rate
+     * limit applies, because the request itself follows.
+     *
+     * @param caller the caller of a request that has not been read yet
+     * @return a stage that fails with an {@link AuthException} if it has none
+     */
+    @Internal
+    public CompletionStage<?> authenticate(Caller caller) {
+        if (authorizer.canSkipChecks(caller) || authorizer.allows(caller, Need.USER)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return readAuthorized(caller, Need.USER, Freshness.LOCAL, Length.SHORT, any -> true)
+                .exceptionallyCompose(
+                        failure -> auditRecorder.recordRead(caller, null, CompletableFuture.failedFuture(failure)));
+    }
+
     /** Authorizes and runs an action that is not authorized through the log. */
     private <T> CompletionStage<T> runAuthorized(
             Caller caller, Need need, Freshness freshness, Supplier<CompletionStage<T>> action) {

@@ -1,7 +1,6 @@
 package io.fairlead.server.transport;
 
 import io.fairlead.server.replica.FloodGate;
-import io.fairlead.server.rpc.OutboundBufferLimiter;
 import io.fairlead.server.rpc.RpcError;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -33,8 +32,8 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
     private final Http2Connection.PropertyKey key;
     private final GrpcDispatcher dispatcher;
     private final GrpcLoopContext loop;
-    private final RequestMemoryBudget.ConnectionUsage requestUsage = new RequestMemoryBudget.ConnectionUsage();
-    private final OutboundBufferLimiter.ConnectionBuffer outboundBuffer;
+
+    private final UnreadResponses.Client outboundBuffer;
     private final FloodGate.Lane lane = new FloodGate.Lane();
     private final UnaryResponseBatch unaryBatch;
     private boolean isFlushScheduled;
@@ -53,8 +52,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         this.dispatcher = dispatcher;
         this.loop = loop;
         this.unaryBatch = new UnaryResponseBatch(http2, context, headersEncoder);
-        this.outboundBuffer = dispatcher.outboundLimiter()
-        .new ConnectionBuffer(context.channel().eventLoop(), this::close);
+        this.outboundBuffer = dispatcher.memory().responses().open(this::close);
     }
 
     /** Takes over the gRPC calls of a connection if it uses HTTP/2. Must be called before the first request. */
@@ -176,13 +174,12 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         return loop;
     }
 
-    /** Returns the memory used by this connection's requests in flight. */
-    RequestMemoryBudget.ConnectionUsage requestUsage() {
-        return requestUsage;
+    GrpcDispatcher dispatcher() {
+        return dispatcher;
     }
 
     /** Returns the accounting of large responses that the client has not read yet. */
-    OutboundBufferLimiter.ConnectionBuffer outboundBuffer() {
+    UnreadResponses.Client outboundBuffer() {
         return outboundBuffer;
     }
 
@@ -219,8 +216,9 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
         }
     }
 
-    private void close() {
-        ChannelFuture unused = context.close();
+    /** Closes the connection at once. <b>Threads:</b> any. */
+    void close() {
+        ConnectionLimiter.close(context.channel());
     }
 
     /** Resets a stream and discards its pending data. */

@@ -4,7 +4,6 @@ import io.fairlead.server.rpc.RpcError;
 import io.netty.channel.EventLoop;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * State shared by the gRPC connections of one event loop.
@@ -17,23 +16,15 @@ final class GrpcLoopContext {
     private final ReadBarrierBatcher barriers;
     private final DeadlineTracker deadlines;
     private final LeaderLossMonitor leaderMonitor;
-    private final RequestMemoryBudget requestBudget;
-    private final Set<GrpcConnection> connections = new LinkedHashSet<>();
-    private final LongAdder refused;
 
-    /** {@code refused} counts the requests that are rejected because too many are queued. */
-    GrpcLoopContext(
-            EventLoop loop,
-            LeaderLossMonitor.LeaderSource leaderSource,
-            RequestMemoryBudget requestBudget,
-            LongAdder refused) {
+    private final Set<GrpcConnection> connections = new LinkedHashSet<>();
+
+    GrpcLoopContext(EventLoop loop, LeaderLossMonitor.LeaderSource leaderSource) {
         this.loop = loop;
         this.responseQueue = new ResponseQueue(loop);
         this.barriers = new ReadBarrierBatcher(loop);
         this.deadlines = new DeadlineTracker(loop);
         this.leaderMonitor = new LeaderLossMonitor(loop, leaderSource);
-        this.requestBudget = requestBudget;
-        this.refused = refused;
     }
 
     /** Returns the response queue, which any thread may use. */
@@ -52,16 +43,6 @@ final class GrpcLoopContext {
 
     LeaderLossMonitor leaderMonitor() {
         return leaderMonitor;
-    }
-
-    /** Returns the memory budget for requests in flight. */
-    RequestMemoryBudget requestBudget() {
-        return requestBudget;
-    }
-
-    /** Counts a request that was rejected because too many are queued. */
-    void countRejection() {
-        refused.increment();
     }
 
     void add(GrpcConnection connection) {

@@ -1,17 +1,19 @@
 package io.fairlead.server.transport;
 
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Barriers;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.GrpcTimeoutParser;
-import io.fairlead.server.rpc.OutboundBufferLimiter;
 import io.fairlead.server.rpc.Rpc;
 import io.fairlead.server.rpc.RpcError;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the connection's event loop; {@link Caller}'s methods any.
  */
-final class GrpcStream implements Caller, RequestMemoryBudget.Request {
+final class GrpcStream implements Caller, RequestAdmission.Listener {
     private static final RpcError DEADLINE_EXCEEDED = new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
 
-    private static final RpcError TOO_MANY_REQUESTS =
-            new RpcError(Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
+    /** A complete message that is smaller than this is covered by what its stream is charged. */
+    private static final int MIN_COUNTED_BYTES = 1 << 10;
     /** A client with more unread bytes than this gets no window updates until it has read half of them. */
     private static final int MAX_UNREAD_BYTES = 1 << 20;
 
@@ -43,27 +45,22 @@ final class GrpcStream implements Caller, RequestMemoryBudget.Request {
     /** Bytes received but not yet returned to the client's flow-control window. */
     private int withheldBytes;
 
-    private Reservation reservation = Reservation.NOT_NEEDED;
-    /** The request size of a unary call; 0 until it is known. */
-    private int requestBytes;
+    /** The message that is being received, or the request of a unary call. */
+    private volatile RequestAdmission.@Nullable Upload upload;
 
+    private volatile MemoryBudget.@Nullable Account waitAccount;
+    /** Whether the caller of a large unary request is known; null for all other calls. */
+    private @Nullable CompletableFuture<?> authenticated;
+
+    private boolean isWaitingForMemory;
+    private boolean hasLargeWindow;
     private boolean hasRequest;
-    /** A complete request that is waiting for its memory reservation. */
-    private byte @Nullable [] waitingRequest;
-
     /** A {@link System#nanoTime} value; 0 for no deadline. */
     private volatile long deadline;
 
     private @Nullable Future<?> expiry;
     private volatile boolean isClosed;
     private volatile @Nullable Runnable onCancelled;
-
-    /** The state of the request's reservation in the {@link RequestMemoryBudget}. Small requests need none. */
-    private enum Reservation {
-        NOT_NEEDED,
-        WAITED_FOR,
-        TAKEN
-    }
 
     GrpcStream(GrpcConnection connection, Http2Stream stream, int maxMessageBytes) {
         this.connection = connection;
@@ -131,108 +128,134 @@ final class GrpcStream implements Caller, RequestMemoryBudget.Request {
             resetIfClientStillSending();
         }
         while (data.isReadable() && !writer.hasEnded()) {
+            if (hasRequest) {
+                data.skipBytes(data.readableBytes()); // A unary call has only one message.
+                return;
+            }
+            int before = data.readableBytes();
             byte[] message = reader.read(data);
             RpcError error = reader.error();
             if (error != null) {
                 writer.fail(error);
-            } else if (!isStreaming) {
-                onUnaryData(data, message);
-            } else if (message != null) {
-                call.next(message, 0, reader.length());
+            } else if (count(before - data.readableBytes(), message != null) && message != null) {
+                deliver(message, reader.length());
             }
         }
     }
 
-    /** Processes part or all of a unary request. Data after the request is dropped. */
-    private void onUnaryData(ByteBuf data, byte @Nullable [] completeMessage) {
-        if (hasRequest) {
-            data.skipBytes(data.readableBytes());
-            return;
+    /** Charges the memory budget for a part of a message. Returns false if the call was rejected. */
+    private boolean count(int bytes, boolean isComplete) {
+        boolean isFree = isComplete ? isStreaming || reader.length() < MIN_COUNTED_BYTES : !reader.isWithinMessage();
+        RequestAdmission.Upload counted = upload;
+        if (counted == null && isFree) {
+            return true;
         }
-        if (requestBytes == 0 && (completeMessage != null || reader.isWithinMessage())) {
-            requestBytes = reader.length();
-            if (requestBytes >= OutboundBufferLimiter.LARGE_MESSAGE_BYTES && !reserveMemory(completeMessage == null)) {
-                return;
+        GrpcDispatcher dispatcher = connection.dispatcher();
+        if (counted == null) {
+            if (!isStreaming && reader.length() > RequestAdmission.PROOF_BYTES) {
+                authenticated = dispatcher.admission().admit(this).toCompletableFuture();
+                var unused = authenticated.exceptionally(failure -> {
+                    writer.fail(Admission.toRpcError(failure));
+                    return null;
+                });
             }
+            counted = dispatcher
+                    .memory()
+                    .requests()
+                    .open(connection, reader.length(), PortListener.STREAM_WINDOW_BYTES, this);
+            upload = counted;
         }
-        if (completeMessage == null) {
-            return;
+        try {
+            isWaitingForMemory = !counted.onReceived(bytes) && !isComplete;
+        } catch (LimitExceededException e) {
+            end(new RpcError(Code.RESOURCE_EXHAUSTED, e.getMessage()));
         }
-        hasRequest = true;
-        if (reservation == Reservation.WAITED_FOR) {
-            waitingRequest = completeMessage;
-        } else {
-            call.next(completeMessage, 0, requestBytes);
-        }
-    }
-
-    /** Returns false if the request was rejected. */
-    private boolean reserveMemory(boolean hasMore) {
-        RequestMemoryBudget budget = connection.loop().requestBudget();
-        if (budget.isQueueFull()) {
-            connection.loop().countRejection();
-            writer.fail(TOO_MANY_REQUESTS);
-            return false;
-        }
-        reservation = budget.acquire(this) ? Reservation.TAKEN : Reservation.WAITED_FOR;
-        if (reservation == Reservation.TAKEN && hasMore) {
+        if (isComplete) {
+            counted.complete();
+        } else if (!isStreaming && !hasLargeWindow && !writer.hasEnded() && counted.isAdmitted()) {
+            hasLargeWindow = true;
             connection.growWindow(stream);
         }
-        return true;
+        return !writer.hasEnded();
     }
 
-    @Override
-    public int length() {
-        return requestBytes;
-    }
-
-    @Override
-    public RequestMemoryBudget.ConnectionUsage connectionUsage() {
-        return connection.requestUsage();
+    private void deliver(byte[] message, int length) {
+        hasRequest = !isStreaming;
+        if (authenticated != null && !authenticated.isDone()) {
+            var unused = authenticated.thenRunAsync(
+                    () -> call.next(message, 0, length), connection.context().executor());
+            return;
+        }
+        call.next(message, 0, length);
+        if (isStreaming) {
+            releaseMemory();
+        }
+        returnWindow();
     }
 
     @Override
     public void onAdmitted() {
-        reservation = Reservation.TAKEN;
-        connection.context().executor().execute(this::resume); // Deferred: another call is ending on this stack.
+        connection.context().executor().execute(() -> {
+            isWaitingForMemory = false;
+            returnWindow();
+        });
     }
 
-    private void resume() {
-        byte[] completeMessage = waitingRequest;
-        waitingRequest = null;
-        if (completeMessage != null) {
-            call.next(completeMessage, 0, requestBytes);
-        } else if (!hasEnded() && !hasRequest) {
+    @Override
+    public void onAborted(LimitExceededException cause) {
+        connection.context().executor().execute(() -> end(new RpcError(Code.RESOURCE_EXHAUSTED, cause.getMessage())));
+    }
+
+    private void returnWindow() {
+        if (withheldBytes > 0 && !hasEnded() && !hasRequest && !mustWithhold(MAX_UNREAD_BYTES / 2)) {
             connection.consumeBytes(stream, withheldBytes);
             withheldBytes = 0;
-            connection.growWindow(stream);
             connection.flushSoon();
         }
     }
 
-    private void releaseMemory() {
-        if (reservation == Reservation.TAKEN) {
-            connection.loop().requestBudget().release(this);
-        } else if (reservation == Reservation.WAITED_FOR) {
-            connection.loop().requestBudget().cancelWait(this);
+    /** Returns the request's memory to the budget, and says how much that was. <b>Threads:</b> any. */
+    private long releaseMemory() {
+        RequestAdmission.Upload counted = upload;
+        if (counted == null) {
+            return 0;
         }
-        reservation = Reservation.NOT_NEEDED;
-        waitingRequest = null;
+        upload = null;
+        long held = counted.bytes();
+        counted.close();
+        return held;
     }
 
-    /**
-     * Returns whether to withhold received bytes from the client's window for now, to bound the memory for requests.
-     */
+    @Override
+    public synchronized void reserveForWait(long keptBytes) {
+        MemoryBudget.Account account = waitAccount;
+        if (account == null) {
+            account = connection.dispatcher().memory().budget().open(MemoryBudget.Use.SUBSCRIPTIONS);
+            waitAccount = account;
+        }
+        try {
+            account.reserve(keptBytes + (isStreaming ? 0 : releaseMemory()));
+        } finally {
+            if (isClosed) {
+                account.close();
+            }
+        }
+    }
+
+    private boolean mustWithhold(int maxUnreadBytes) {
+        return isWaitingForMemory || (isStreaming && writer.waitingBytes() > maxUnreadBytes);
+    }
+
+    /** Returns whether to withhold received bytes from the client's window for now, to bound the memory for requests. */
     boolean withholdsWindow(int bytes) {
-        boolean holds = !writer.hasEnded()
-                && (isStreaming ? writer.waitingBytes() > MAX_UNREAD_BYTES : reservation == Reservation.WAITED_FOR);
+        boolean holds = !writer.hasEnded() && mustWithhold(MAX_UNREAD_BYTES);
         withheldBytes += holds ? bytes : 0;
         return holds;
     }
 
     /** Called after response data has been written to the connection. */
     void onSent() {
-        if (withheldBytes > 0 && isStreaming && writer.waitingBytes() <= MAX_UNREAD_BYTES / 2) {
+        if (withheldBytes > 0 && isStreaming && !mustWithhold(MAX_UNREAD_BYTES / 2)) {
             connection.consumeBytes(stream, withheldBytes);
             withheldBytes = 0;
         }
@@ -240,7 +263,7 @@ final class GrpcStream implements Caller, RequestMemoryBudget.Request {
 
     /** Called when the client half-closes the stream. */
     void onEnd() {
-        if (writer.hasEnded() || waitingRequest != null) {
+        if (writer.hasEnded() || hasRequest) {
             return;
         }
         if (reader.isBetweenMessages()) {
@@ -294,6 +317,10 @@ final class GrpcStream implements Caller, RequestMemoryBudget.Request {
         }
         isClosed = true;
         releaseMemory();
+        MemoryBudget.Account waiting = waitAccount;
+        if (waiting != null) {
+            waiting.close();
+        }
         reader.close();
         if (expiry != null) {
             expiry.cancel(false);
@@ -354,12 +381,12 @@ final class GrpcStream implements Caller, RequestMemoryBudget.Request {
 
     @Override
     public boolean isBehind() {
-        return connection.outboundBuffer().isOverLimit();
+        return connection.outboundBuffer().isBehind();
     }
 
     @Override
     public void whenCaughtUp(Runnable action) {
-        connection.outboundBuffer().whenBelowLimit(action);
+        connection.outboundBuffer().whenCaughtUp(action);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.fairlead.server.transport;
 
 import static java.util.Objects.requireNonNull;
 
-import io.fairlead.server.rpc.OutboundBufferLimiter;
 import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.rpc.RpcError;
 import io.netty.buffer.ByteBuf;
@@ -17,6 +16,8 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
@@ -35,6 +36,8 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
     static final int FRAME_OVERHEAD_BYTES = 32;
 
     private static final int HEADERS_RESERVE_BYTES = 64;
+    private static final int SHARED_PAYLOAD_BYTES = 4 << 10;
+    private static final int ITEM_OVERHEAD_BYTES = 128;
     private static final int TRAILER_FLAGS = Http2Flags.END_HEADERS | Http2Flags.END_STREAM;
     private static final byte[][] NO_PARTS = {};
     private static final AtomicLongFieldUpdater<GrpcStreamWriter> UNREAD =
@@ -44,13 +47,14 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
     private final Http2Stream stream;
     private final GrpcStream call;
     private final AtomicLong pendingBytes = new AtomicLong();
-    /** The pending bytes that are charged to {@link OutboundBufferLimiter}; released when nothing is pending. */
+    /** The pending bytes that are charged to {@link UnreadResponses}; released when nothing is pending. */
     private volatile long unread;
 
     private volatile boolean hasEnded;
 
     private final MessageWriter messages = new MessageWriter();
     private @Nullable Item itemToMerge;
+    private @Nullable List<SharedPayloads.Hold> holds;
     private boolean isEnqueued;
     private boolean headersSent;
     private @Nullable RpcError status;
@@ -61,10 +65,13 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
     private static final class Item extends MessageWriter.Message {
         private final GrpcStreamWriter writer;
         private final @Nullable RpcError status;
+        /** The last part of a message that has several. */
+        private final byte @Nullable [] payload;
 
         Item(GrpcStreamWriter writer, byte[][] parts, int length, int bytes, @Nullable RpcError status) {
             super(parts, length, bytes);
             this.writer = writer;
+            this.payload = parts.length > 1 ? parts[parts.length - 1] : null;
             this.status = status;
         }
 
@@ -124,14 +131,18 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
             return;
         }
         pendingBytes.getAndAdd(bytes);
-        if (bytes >= OutboundBufferLimiter.LARGE_MESSAGE_BYTES && parts.length == 1) { // multi-part messages are shared
-            UNREAD.getAndAdd(this, bytes);
-            connection.outboundBuffer().add(bytes);
+        if (bytes >= UnreadResponses.MIN_COUNTED_BYTES && parts.length == 1) {
+            charge(bytes);
         }
         if (end != null) {
             hasEnded = true;
         }
         connection.loop().responseQueue().push(new Item(this, parts, length, bytes, end));
+    }
+
+    private void charge(long bytes) {
+        UNREAD.getAndAdd(this, bytes);
+        connection.outboundBuffer().add(bytes);
     }
 
     @Override
@@ -193,6 +204,7 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
             connection.reset(stream, Http2Error.ENHANCE_YOUR_CALM);
             return;
         }
+        chargeIfBacklogged(item);
         if (isEnqueued) {
             itemToMerge = item;
             controller().addFlowControlled(stream, this);
@@ -208,6 +220,23 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
         if (item.status != null) {
             status = item.status;
             call.onClosed();
+        }
+    }
+
+    /**
+     * Counts a message that {@link #push} has not: a small one that queues behind others, or a watch event. The last
+     * part of an event is shared by all its watchers, so it is counted once.
+     */
+    private void chargeIfBacklogged(Item item) {
+        boolean isEvent = item.payload != null;
+        if (item.payload != null && item.bytes() >= SHARED_PAYLOAD_BYTES) {
+            if (holds == null) {
+                holds = new ArrayList<>(2);
+            }
+            holds.add(connection.dispatcher().memory().sharedPayloads().hold(item.payload, connection::close));
+        } else if (messages.size() > UnreadResponses.MIN_COUNTED_BYTES
+                && (isEvent || item.bytes() < UnreadResponses.MIN_COUNTED_BYTES)) {
+            charge((long) item.bytes() + ITEM_OVERHEAD_BYTES);
         }
     }
 
@@ -257,11 +286,14 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
     private boolean releaseBytes(int bytes) {
         boolean isDrained = pendingBytes.addAndGet(-bytes) == 0;
         if (unread > 0) {
+            connection.outboundBuffer().markProgress(bytes);
             if (isDrained) {
                 connection.outboundBuffer().remove(UNREAD.getAndSet(this, 0));
-            } else {
-                connection.outboundBuffer().markProgress();
             }
+        }
+        if (holds != null) {
+            holds.forEach(isDrained ? SharedPayloads.Hold::close : hold -> hold.markProgress(bytes));
+            holds = isDrained ? null : holds;
         }
         return isDrained;
     }

@@ -4,6 +4,7 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.replica.Caller;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Caller} of one HTTP request. <b>Threads:</b> any. */
@@ -12,14 +13,18 @@ final class HttpCaller implements Caller {
     private final String address;
     private final String commonName;
     private final String traceParent;
+    private final UnreadResponses.Client unread;
+    private final LongConsumer onWait;
     private volatile String token;
     private boolean isDone;
     private volatile boolean isCancelled;
     private volatile boolean hasWritten;
     private @Nullable Runnable onCancelled;
 
-    /** {@code call} is the requested route. */
-    HttpCaller(String call, HttpServerRequest request) {
+    /** {@code call} is the requested route; {@code onWait} implements {@link #reserveForWait}. */
+    HttpCaller(String call, HttpServerRequest request, UnreadResponses.Client unread, LongConsumer onWait) {
+        this.unread = unread;
+        this.onWait = onWait;
         this.call = call;
         this.address = String.valueOf(request.remoteAddress());
         String parent = request.getHeader("traceparent");
@@ -96,6 +101,21 @@ final class HttpCaller implements Caller {
             }
         }
         action.run();
+    }
+
+    @Override
+    public boolean isBehind() {
+        return unread.isBehind();
+    }
+
+    @Override
+    public void whenCaughtUp(Runnable action) {
+        unread.whenCaughtUp(action);
+    }
+
+    @Override
+    public void reserveForWait(long keptBytes) {
+        onWait.accept(keptBytes);
     }
 
     @Override

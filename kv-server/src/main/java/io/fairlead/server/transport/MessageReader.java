@@ -80,6 +80,7 @@ final class MessageReader {
         if (compressed != 0) {
             error = new RpcError(Code.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
         } else if (length < 0 || length > maxMessageBytes) {
+            TransportLimits.REQUEST.count();
             error = new RpcError(
                     Code.RESOURCE_EXHAUSTED,
                     "grpc: received message larger than max (" + Integer.toUnsignedString(length) + " vs. "
@@ -104,7 +105,8 @@ final class MessageReader {
     }
 
     /** Returns the framing error, if any. Nothing can be read after an error. */
-    @Nullable RpcError error() {
+    @Nullable
+    RpcError error() {
         return error;
     }
 

@@ -2,6 +2,8 @@ package io.fairlead.server.transport;
 
 import io.fairlead.server.ClientRules;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.limits.MemoryBudget;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.vertx.core.Context;
@@ -34,8 +36,6 @@ final class PortListener implements Deployable {
 
     /** Effectively unlimited. etcd uses the maximum unsigned value, which some clients miscount. */
     private static final long MAX_STREAMS = 0x7FFF_FFFFL;
-    /** Tokens and proxy headers can be large. */
-    private static final int MAX_METADATA_BYTES = 2 << 20;
     /** How much of a request a client may send before memory is reserved for the rest. */
     static final int STREAM_WINDOW_BYTES = 64 << 10;
     /** Added to the window after the reservation, so that a large request needs few round trips. */
@@ -76,30 +76,45 @@ final class PortListener implements Deployable {
         Vertx vertx = context.owner();
         List<Future<HttpServer>> opened = new ArrayList<>();
         for (HostPortUrl address : addresses) {
-            HttpServer server = vertx.createHttpServer(options(address))
-                    .connectionHandler(connection -> {
-                        initConnection(connection);
-                        grpc.install(connection);
-                    })
-                    .exceptionHandler(PortListener::onClientError)
-                    .requestHandler(http);
-            servers.add(server);
-            opened.add(server.listen());
+            opened.add(listen(vertx, address, http, true));
         }
         for (DedicatedPorts side : dedicatedPorts) {
             for (HostPortUrl address : side.addresses()) {
                 if (addresses.contains(address)) {
                     continue; // The client port serves these too; two servers would alternate.
                 }
-                HttpServer server = vertx.createHttpServer(options(address))
-                        .connectionHandler(this::initConnection)
-                        .exceptionHandler(PortListener::onClientError)
-                        .requestHandler(side.handler());
-                servers.add(server);
-                opened.add(server.listen());
+                opened.add(listen(vertx, address, side.handler(), false));
             }
         }
         return Future.all(opened);
+    }
+
+    private Future<HttpServer> listen(
+            Vertx vertx, HostPortUrl address, Handler<HttpServerRequest> handler, boolean servesGrpc) {
+        HttpServer server = vertx.createHttpServer(options(address))
+                .connectionHandler(connection -> {
+                    initConnection(connection);
+                    if (servesGrpc) {
+                        grpc.install(connection);
+                    }
+                    installGuards((ConnectionBase) connection, address);
+                })
+                .exceptionHandler(PortListener::onClientError)
+                .invalidRequestHandler(RequestHeads::rejectInvalid)
+                .requestHandler(new RequestHeads(grpc.memory().budget(), handler));
+        servers.add(server);
+        return server.listen();
+    }
+
+    private void installGuards(ConnectionBase connection, HostPortUrl address) {
+        MemoryBudget budget = grpc.memory().budget();
+        ConnectionGuard guard = ConnectionGuard.of(connection.channel(), budget);
+        ChannelHandlerContext context = connection.channelHandlerContext();
+        if (context.handler() instanceof Http2ConnectionHandler http2) {
+            Http2Guard.install(context, http2, guard, budget);
+        } else {
+            guard.observeHttp1(!address.isSecure());
+        }
     }
 
     /**
@@ -114,13 +129,13 @@ final class PortListener implements Deployable {
                 .setReusePort(false)
                 .setPerFrameWebSocketCompressionSupported(false) // the decompressed size is unbounded
                 .setPerMessageWebSocketCompressionSupported(false)
-                .setMaxInitialLineLength(MAX_METADATA_BYTES)
-                .setMaxHeaderSize(MAX_METADATA_BYTES)
+                .setMaxInitialLineLength(TransportLimits.REQUEST_LINE.maxInt())
+                .setMaxHeaderSize(TransportLimits.HEADERS.maxInt())
                 .setHttp2RstFloodMaxRstFramePerWindow(0)
                 .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
                 .setInitialSettings(new Http2Settings()
                         .setMaxConcurrentStreams(Math.min(rules.maxConcurrentStreams(), MAX_STREAMS))
-                        .setMaxHeaderListSize(MAX_METADATA_BYTES)
+                        .setMaxHeaderListSize(TransportLimits.HTTP2_HEADERS.max())
                         .setInitialWindowSize(STREAM_WINDOW_BYTES));
         if (address.isSecure()) {
             tls.orElseThrow().configure(options);

@@ -8,6 +8,8 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -78,6 +80,7 @@ public final class SocketServer implements AutoCloseable {
                 new ServerBootstrap()
                         .group(group)
                         .channel(hasEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                        .handler(new AcceptHandler(connection -> {}))
                         .childHandler(new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
@@ -86,10 +89,21 @@ public final class SocketServer implements AutoCloseable {
                                 if (!clientCertAuth) {
                                     ClientCertificate.ignore(channel);
                                 }
+                                channel.pipeline().addLast(new UseReporter());
                                 initializer.accept(channel);
                             }
                         })
                         .bind(address.host(), address.port()));
+    }
+
+    /** Keeps a connection from being replaced at the connection limit once its client has sent something. */
+    private static final class UseReporter extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ConnectionLimiter.of(context.channel()).setIdle(false);
+            context.pipeline().remove(this);
+            context.fireChannelRead(message);
+        }
     }
 
     /** Listens for UDP datagrams. Throws {@link StartException} on failure. */

@@ -19,13 +19,17 @@ final class SseStream implements EventSink {
 
     private final HttpServerResponse response;
     private final Context context;
+    private final UnreadResponses.Client unread;
+    private final Runnable onEnded;
     private final AtomicInteger pendingBytes = new AtomicInteger();
     private final long timer;
     private volatile Runnable whenReady = () -> {};
     private boolean hasSent;
 
     /** Starts the stream. Called on the event loop. */
-    SseStream(HttpServerResponse response, Context context) {
+    SseStream(HttpServerResponse response, Context context, UnreadResponses.Client unread, Runnable onEnded) {
+        this.unread = unread;
+        this.onEnded = onEnded;
         this.response = response;
         this.context = context;
         response.setChunked(true);
@@ -52,6 +56,7 @@ final class SseStream implements EventSink {
     public void send(String text) {
         Buffer bytes = Buffer.buffer(text);
         pendingBytes.addAndGet(bytes.length());
+        unread.add(bytes.length());
         context.runOnContext(now -> {
             hasSent = true;
             write(bytes);
@@ -61,6 +66,7 @@ final class SseStream implements EventSink {
     private void write(String text) {
         Buffer bytes = Buffer.buffer(text);
         pendingBytes.addAndGet(bytes.length());
+        unread.add(bytes.length());
         write(bytes);
     }
 
@@ -69,6 +75,8 @@ final class SseStream implements EventSink {
             return;
         }
         response.write(bytes).onComplete(taken -> {
+            unread.markProgress(bytes.length());
+            unread.remove(bytes.length());
             int before = pendingBytes.getAndAdd(-bytes.length());
             if (before >= HIGH_WATERMARK_BYTES && before - bytes.length() < HIGH_WATERMARK_BYTES) {
                 whenReady.run();
@@ -86,7 +94,7 @@ final class SseStream implements EventSink {
         context.runOnContext(now -> {
             stopKeepAlive();
             if (!response.ended() && !response.closed()) {
-                response.end();
+                response.end().onComplete(written -> onEnded.run());
             }
         });
     }

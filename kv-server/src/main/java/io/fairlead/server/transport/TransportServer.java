@@ -12,8 +12,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.VertxInternal;
-import io.vertx.grpc.server.GrpcServer;
-import io.vertx.grpc.server.GrpcServerOptions;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,14 +105,12 @@ public final class TransportServer implements AutoCloseable {
             Handler<HttpServerRequest> httpHandler,
             DedicatedPorts metrics,
             DedicatedPorts... adapterPorts) {
-        Vertx vertx = TlsOnPlaintextDetector.install(Vertx.builder()
-                        .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(loops)))
+        Vertx vertx = Vertx.builder()
+                .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(loops))
+                .withTransport(AcceptHandler.transport(grpcDispatcher.memory().budget()))
                 .build();
-        GrpcServer grpcWeb = GrpcServer.server(
-                        vertx, new GrpcServerOptions().setMaxMessageSize(grpcDispatcher.maxMessageBytes()))
-                .callHandler(grpcDispatcher);
         TransportServer server = new TransportServer(vertx, grpcDispatcher);
-        Handler<HttpServerRequest> http = browsers.protect(request -> dispatch(request, grpcWeb, httpHandler));
+        Handler<HttpServerRequest> http = browsers.protect(request -> dispatch(request, grpcDispatcher, httpHandler));
         List<DedicatedPorts> dedicatedPorts = new ArrayList<>();
         dedicatedPorts.add(new DedicatedPorts(metrics.addresses(), browsers.protectMetrics(metrics.handler())));
         for (DedicatedPorts ports : adapterPorts) {
@@ -164,10 +160,10 @@ public final class TransportServer implements AutoCloseable {
     }
 
     private static void dispatch(
-            HttpServerRequest request, GrpcServer grpcWeb, Handler<HttpServerRequest> httpHandler) {
+            HttpServerRequest request, GrpcDispatcher grpc, Handler<HttpServerRequest> httpHandler) {
         String type = request.getHeader("content-type");
         if (type != null && type.startsWith("application/grpc")) {
-            grpcWeb.handle(request);
+            grpc.handleWeb(request, type);
         } else {
             httpHandler.handle(request);
         }

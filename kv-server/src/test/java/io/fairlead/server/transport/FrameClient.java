@@ -3,6 +3,7 @@ package io.fairlead.server.transport;
 import com.google.protobuf.MessageLite;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.rpc.Rpcs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -38,7 +39,13 @@ final class FrameClient {
     record Answer(Buffer body, String status, String message) {}
 
     FrameClient(Rpcs rpcs, BooleanSupplier hasLeader) throws Exception {
-        GrpcDispatcher door = new GrpcDispatcher(rpcs, MAX_MESSAGE_BYTES, hasLeader, ELECTION_TIMEOUT);
+        GrpcDispatcher door = new GrpcDispatcher(
+                rpcs,
+                ClientMemory.of(MemoryBudget.forHeap()),
+                Admission.EVERYBODY,
+                MAX_MESSAGE_BYTES,
+                hasLeader,
+                ELECTION_TIMEOUT);
         port = FreePort.next();
         frontEnd = TransportServer.open(List.of(new HostPortUrl("127.0.0.1", port)), door, request -> {
             pages.add(request.path());

@@ -15,8 +15,10 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.UnresolvedAddressException;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,10 +40,15 @@ final class Acceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
     private static final int MAX_READ_BYTES = 256 << 10;
+    /** Anybody can connect, so connections that are not a member's must not use up the file descriptors of the log. */
+    static final int MAX_UNIDENTIFIED = 128;
 
     private final Shared shared;
     private final Listener listener;
     private final Map<Key, Channel> connections = new ConcurrentHashMap<>();
+    /** The connections whose handshake has not succeeded, the oldest first. Guarded by itself. */
+    private final Set<Channel> unidentified = new LinkedHashSet<>();
+
     private @Nullable Channel server;
 
     Acceptor(Shared shared, Listener listener) {
@@ -65,6 +72,7 @@ final class Acceptor {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        limitUnidentified(channel);
                         config.tls().ifPresent(tls -> channel.pipeline().addLast(tls.accepting(channel)));
                         channel.pipeline().addLast(new Inbound.Handler(shared, self));
                     }
@@ -164,8 +172,31 @@ final class Acceptor {
         }
     }
 
+    /** Closes the oldest such connection if there are too many, so that a member can always connect. */
+    private void limitUnidentified(Channel channel) {
+        Channel oldest = null;
+        synchronized (unidentified) {
+            unidentified.add(channel);
+            if (unidentified.size() > MAX_UNIDENTIFIED) {
+                oldest = unidentified.iterator().next();
+                unidentified.remove(oldest);
+            }
+        }
+        channel.closeFuture().addListener(closed -> removeUnidentified(channel));
+        if (oldest != null) {
+            oldest.close();
+        }
+    }
+
+    private void removeUnidentified(Channel channel) {
+        synchronized (unidentified) {
+            unidentified.remove(channel);
+        }
+    }
+
     /** A peer is connected; an older connection for the same purpose is a leftover that it has given up. */
     void onAdmitted(Hello hello, Channel channel) {
+        removeUnidentified(channel);
         shared.counters().accepted.increment();
         shared.episodes().end(episode(hello.memberId()));
         Channel older = connections.put(new Key(hello.memberId(), Lane.of(hello.lane())), channel);

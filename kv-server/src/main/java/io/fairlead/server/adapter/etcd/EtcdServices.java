@@ -8,6 +8,11 @@ import io.fairlead.server.rpc.Rpcs;
 public final class EtcdServices {
     private EtcdServices() {}
 
+    /** Whether a method is one of etcd's that a caller without a token cannot use with a large request. */
+    public static boolean needsToken(String method) {
+        return (method.startsWith("etcdserverpb.") || method.startsWith("v3")) && !method.endsWith("/Authenticate");
+    }
+
     /**
      * Registers all services.
      *

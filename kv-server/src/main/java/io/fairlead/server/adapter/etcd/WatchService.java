@@ -14,11 +14,9 @@ import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.kv.wire.ProtoWriter;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.rpc.OutboundBufferLimiter;
 import io.fairlead.server.rpc.Requests;
 import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.rpc.Rpcs;
-import java.nio.ByteBuffer;
 
 /** etcd's Watch service. Maps a gRPC stream to watches on the store. */
 final class WatchService {
@@ -30,8 +28,6 @@ final class WatchService {
     private static final byte[] EMPTY = {};
 
     private final HeaderCache headerCache = new HeaderCache();
-    /** Identifies the large events that were sent last, without keeping them. Used by the watch thread. */
-    private int lastLargeEvents;
 
     private final Replica replica;
     private final EtcdResponder responder;
@@ -209,22 +205,10 @@ final class WatchService {
 
         @Override
         public void changed(long watchId, WatchEvents events) {
-            byte[] header = headerCache.serialized(events.revision());
-            byte[] id = encodeIdAndFragment(watchId, events.isCut());
-            byte[] encoded = events.encoded();
-            if (encoded.length < OutboundBufferLimiter.LARGE_MESSAGE_BYTES
-                    || System.identityHashCode(encoded) == lastLargeEvents) {
-                responses.send(header, id, encoded);
-                return;
-            }
-            // The transport does not count a message in parts, which it takes for shared. The first recipient may be
-            // the only one.
-            lastLargeEvents = System.identityHashCode(encoded);
-            responses.send(ByteBuffer.allocate(header.length + id.length + encoded.length)
-                    .put(header)
-                    .put(id)
-                    .put(encoded)
-                    .array());
+            responses.send(
+                    headerCache.serialized(events.revision()),
+                    encodeIdAndFragment(watchId, events.isCut()),
+                    events.encoded());
         }
 
         @Override

@@ -4,20 +4,19 @@ import static java.util.Objects.requireNonNull;
 
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.GrpcTimeoutParser;
-import io.fairlead.server.rpc.OutboundBufferLimiter;
 import io.fairlead.server.rpc.Rpc;
 import io.fairlead.server.rpc.Rpc.StreamingRpc;
 import io.fairlead.server.rpc.Rpc.UnaryRpc;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
-import io.fairlead.server.transport.HttpAdmissionControl;
+import io.fairlead.server.transport.Admission;
+import io.fairlead.server.transport.ClientMemory;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,35 +34,23 @@ public final class Gateway implements Handler<HttpServerRequest> {
     private static final RpcError METHOD_NOT_ALLOWED = new RpcError(Code.UNIMPLEMENTED, "Method Not Allowed");
     private static final int CONVERSION_THREADS = 2;
 
-    /** Smaller requests bypass admission control. */
-    private static final int SMALL_REQUEST_BYTES = 16 << 10;
-
-    /** The size assumed for a request of unknown length. */
-    private static final int ASSUMED_REQUEST_BYTES = 256 << 10;
-
     private final Rpcs rpcs;
     private final int maxBytes;
-    private final HttpAdmissionControl admission;
-    private final OutboundBufferLimiter outboundLimiter;
+    private final ClientMemory memory;
+    private final Admission admission;
     private @Nullable WorkerExecutor workers;
 
     /**
      * Creates a gateway. Methods are looked up in {@code rpcs} at call time.
      *
+     * @param admission checks the caller of a large unary request before it is converted
      * @param maxMessageBytes the maximum serialized request size; JSON may be larger, because bytes are base64-encoded
      */
-    public Gateway(Rpcs rpcs, int maxMessageBytes) {
+    public Gateway(Rpcs rpcs, ClientMemory memory, Admission admission, int maxMessageBytes) {
         this.rpcs = rpcs;
         this.maxBytes = maxMessageBytes / 5 * 7;
-        long memory = Runtime.getRuntime().maxMemory();
-        this.admission =
-                new HttpAdmissionControl(memory / 16); // JSON costs several times its length while it is converted
-        this.outboundLimiter = new OutboundBufferLimiter(memory / 8, memory / 8);
-    }
-
-    /** Returns how many connections were closed because their clients did not read responses. */
-    public long closedConnections() {
-        return outboundLimiter.closedConnections();
+        this.memory = memory;
+        this.admission = admission;
     }
 
     @Override
@@ -102,58 +89,31 @@ public final class Gateway implements Handler<HttpServerRequest> {
 
     private void serve(Rpc rpc, GatewayClient client, Context context) {
         ConversionQueue conversions = new ConversionQueue(workers(context.owner()));
-        OutboundBufferLimiter.ConnectionBuffer outbound = outboundLimiter
-        .new ConnectionBuffer(((ContextInternal) context).nettyEventLoop(), client::closeConnection);
+        client.begin(memory);
+        boolean isUnary = rpc instanceof UnaryRpc<?>;
+        JsonRequestReader.Rules rules =
+                new JsonRequestReader.Rules(maxBytes, memory.requests(), isUnary ? admission : Admission.EVERYBODY);
         if (rpc instanceof UnaryRpc<?> unary) {
-            UnaryJsonCall call = new UnaryJsonCall(unary, client, maxBytes, context, conversions);
-            admit(client, outbound, context, call);
+            start(new UnaryJsonCall(unary, client, rules, context, conversions), client, context);
         } else if (rpc instanceof StreamingRpc<?> streaming) {
-            client.begin(outbound, () -> {});
-            new StreamingJsonCall(streaming, client, maxBytes, context, conversions).start();
+            new StreamingJsonCall(streaming, client, rules, context, conversions).start();
         }
     }
 
-    /** Starts a call immediately or, for a large request, when memory is available. */
-    private void admit(
-            GatewayClient client,
-            OutboundBufferLimiter.ConnectionBuffer outbound,
-            Context context,
-            UnaryJsonCall call) {
-        Runnable onFinish = () -> {};
+    private static void start(UnaryJsonCall call, GatewayClient client, Context context) {
         String timeout = client.timeout();
         if (timeout != null) {
             long millis = TimeUnit.NANOSECONDS.toMillis(GrpcTimeoutParser.parseNanos(timeout));
             if (millis <= 0) {
-                client.begin(outbound, onFinish);
                 client.setStatus(Code.INVALID_ARGUMENT.httpStatus());
                 client.end(
                         GatewayErrors.ofCall(new RpcError(Code.INVALID_ARGUMENT, "invalid grpc-timeout: " + timeout)));
                 return;
             }
             long timer = context.owner().setTimer(millis, id -> call.expire());
-            onFinish = () -> context.owner().cancelTimer(timer);
+            client.whenFinished(() -> context.owner().cancelTimer(timer));
         }
-        long length = client.contentLength();
-        if (length >= 0 && length < SMALL_REQUEST_BYTES) {
-            client.begin(outbound, onFinish);
-            call.start();
-            return;
-        }
-        client.requests().pause();
-        HttpAdmissionControl.Ticket ticket = new HttpAdmissionControl.Ticket(
-                length < 0 ? ASSUMED_REQUEST_BYTES : Math.min(length, maxBytes),
-                () -> context.runOnContext(now -> {
-                    if (!client.hasGivenUp()) {
-                        call.start();
-                        client.requests().resume();
-                    }
-                }));
-        Runnable cancelTimeout = onFinish;
-        client.begin(outbound, () -> {
-            cancelTimeout.run();
-            admission.release(ticket);
-        });
-        admission.acquire(ticket);
+        call.start();
     }
 
     /** Returns the worker pool, which is created for the first call and stops with Vert.x. */

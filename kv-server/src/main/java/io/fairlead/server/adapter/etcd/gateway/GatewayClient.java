@@ -1,13 +1,18 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.rpc.OutboundBufferLimiter;
 import io.fairlead.server.transport.ClientCertificate;
+import io.fairlead.server.transport.ClientMemory;
+import io.fairlead.server.transport.ConnectionLimiter;
+import io.fairlead.server.transport.UnreadResponses;
+import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.streams.ReadStream;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +29,9 @@ abstract class GatewayClient implements Caller {
     private volatile boolean isCancelled;
     private boolean isCompleted;
     private @Nullable Runnable onCancel;
-    private Runnable onFinish = () -> {};
-    private OutboundBufferLimiter.@Nullable ConnectionBuffer outbound;
-    private long trackedBytes;
+    private final List<Runnable> finishActions = new ArrayList<>(2);
+    private final Channel channel;
+    private UnreadResponses.@Nullable Client unread;
 
     /**
      * Creates a client.
@@ -36,12 +41,12 @@ abstract class GatewayClient implements Caller {
      */
     GatewayClient(String call, HttpServerRequest request) {
         this.call = call;
+        this.channel = ((ConnectionBase) request.connection()).channel();
         this.address = String.valueOf(request.remoteAddress());
         String parent = request.getHeader("traceparent");
         this.traceParent = parent == null ? "" : parent;
         this.token = tokenOf(request);
-        this.commonName =
-                request.connection() instanceof ConnectionBase base ? ClientCertificate.commonName(base.channel()) : "";
+        this.commonName = ClientCertificate.commonName(channel);
     }
 
     /** Extracts the token. Browsers cannot set WebSocket headers, so they send subprotocols: {@code Bearer, TOKEN}. */
@@ -67,7 +72,21 @@ abstract class GatewayClient implements Caller {
     abstract void setStatus(int httpStatus);
 
     /** Writes a message or part of one. Completes when it has been written to the connection. */
-    abstract Future<Void> write(Buffer text, boolean endsMessage);
+    final Future<Void> write(Buffer text, boolean endsMessage) {
+        UnreadResponses.Client counted = unread;
+        int bytes = text.length();
+        if (counted == null) {
+            return send(text, endsMessage);
+        }
+        counted.add(bytes);
+        return send(text, endsMessage).andThen(written -> {
+            counted.markProgress(bytes);
+            counted.remove(bytes);
+        });
+    }
+
+    /** Like {@link #write}, without accounting. */
+    abstract Future<Void> send(Buffer text, boolean endsMessage);
 
     /** Writes the end of the last message, and ends the call. */
     abstract void end(Buffer text);
@@ -77,50 +96,57 @@ abstract class GatewayClient implements Caller {
 
     /** Returns the declared request length, or a negative number if it is unknown. */
     long contentLength() {
-        return 0;
+        return -1;
     }
 
     /** Returns the client's {@code grpc-timeout} header, or null if there is none. */
-    @Nullable String timeout() {
+    @Nullable
+    String timeout() {
         return null;
     }
 
-    /** Closes the connection of a client that is not reading its responses. */
-    abstract void closeConnection();
+    /** Identifies the connection. */
+    final Channel channel() {
+        return channel;
+    }
 
-    /**
-     * Sets the tracker for unread responses and the action to run when the call ends for any reason. Must be called
-     * first.
-     */
-    final void begin(OutboundBufferLimiter.ConnectionBuffer connectionBuffers, Runnable finishAction) {
-        outbound = connectionBuffers;
-        onFinish = finishAction;
+    /** Starts the accounting of unread responses. Must be called first. */
+    final void begin(ClientMemory memory) {
+        unread = memory.responses().open(() -> ConnectionLimiter.close(channel));
         onClose(() -> {});
     }
 
-    /** Counts a large response against the outbound limit until the call ends. */
-    final synchronized void trackResponseBytes(int bytes) {
-        if (outbound != null && bytes >= OutboundBufferLimiter.LARGE_MESSAGE_BYTES && !isCompleted && !isCancelled) {
-            trackedBytes += bytes;
-            outbound.add(bytes);
+    /** Adds an action for the end of the call, for any reason. */
+    final void whenFinished(Runnable action) {
+        finishActions.add(action);
+    }
+
+    /** Counts a response that waits to be converted, until it is released or the call ends. <b>Threads:</b> any. */
+    final void addUnread(int bytes) {
+        if (unread != null) {
+            unread.add(bytes);
+        }
+    }
+
+    /** Releases a response that has been written. */
+    final void removeUnread(int bytes) {
+        if (unread != null) {
+            unread.remove(bytes);
         }
     }
 
     /** Sets whether part of a response is being prepared, in which case the client has nothing to read. */
     final void setPreparing(boolean isPreparing) {
-        if (outbound != null) {
-            outbound.setPreparing(isPreparing);
+        if (unread != null) {
+            unread.setPreparing(isPreparing);
         }
     }
 
     private void release() {
-        if (outbound != null) {
-            if (trackedBytes > 0) {
-                outbound.remove(trackedBytes);
-            }
-            outbound.end();
-            onFinish.run();
+        if (unread != null) {
+            unread.end();
         }
+        finishActions.forEach(Runnable::run);
     }
 
     /** Marks the call as completed, after which it cannot be cancelled. */
@@ -158,15 +184,15 @@ abstract class GatewayClient implements Caller {
 
     @Override
     public final boolean isBehind() {
-        return outbound != null && outbound.isOverLimit();
+        return unread != null && unread.isBehind();
     }
 
     @Override
     public final void whenCaughtUp(Runnable action) {
-        if (outbound == null) {
+        if (unread == null) {
             action.run();
         } else {
-            outbound.whenBelowLimit(action);
+            unread.whenCaughtUp(action);
         }
     }
 

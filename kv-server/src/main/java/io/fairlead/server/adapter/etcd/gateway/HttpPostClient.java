@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
+import io.fairlead.server.transport.HttpBodyReader;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -33,18 +34,13 @@ final class HttpPostClient extends GatewayClient {
 
     @Override
     long contentLength() {
-        String length = request.getHeader("content-length");
-        return length == null ? -1 : Long.parseLong(length); // Netty has rejected invalid values
+        return HttpBodyReader.announcedLength(request);
     }
 
     @Override
-    @Nullable String timeout() {
+    @Nullable
+    String timeout() {
         return request.getHeader("grpc-timeout");
-    }
-
-    @Override
-    void closeConnection() {
-        request.connection().close();
     }
 
     @Override
@@ -63,7 +59,7 @@ final class HttpPostClient extends GatewayClient {
     }
 
     @Override
-    Future<Void> write(Buffer text, boolean endsMessage) {
+    Future<Void> send(Buffer text, boolean endsMessage) {
         if (!response.headWritten()) {
             response.setChunked(true);
         }

@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
+import io.fairlead.server.limits.MemoryLimits;
+import io.fairlead.server.transport.TransportLimits;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.util.function.Consumer;
@@ -27,12 +29,10 @@ final class JsonObjectSplitter {
         }
     }
 
-    /** Deeper than any etcd message, and shallow enough for a recursive parser. */
-    private static final int MAX_DEPTH = 100;
-
     private final int maxBytes;
-    private final ByteArrayOutputStream object = new ByteArrayOutputStream(128);
+    private ByteArrayOutputStream object = new ByteArrayOutputStream(128);
     private int depth;
+    private int tokens;
     private boolean inString;
     private boolean escaped;
 
@@ -51,11 +51,22 @@ final class JsonObjectSplitter {
             } else if (endsObject(bytes[i])) {
                 append(bytes, start, i + 1);
                 onObject.accept(object.toByteArray());
-                object.reset();
+                clear();
                 start = i + 1;
             }
         }
         append(bytes, start, bytes.length);
+    }
+
+    /** Drops the current object, and the buffer that has grown for it. */
+    void clear() {
+        object = new ByteArrayOutputStream(128);
+        tokens = 0;
+    }
+
+    /** Returns how much of the current object has arrived. */
+    int partialBytes() {
+        return object.size();
     }
 
     /** Returns whether an object has started but not ended. */
@@ -65,6 +76,7 @@ final class JsonObjectSplitter {
 
     private void append(byte[] bytes, int start, int end) throws InvalidInputException {
         if (object.size() + end - start > maxBytes) {
+            TransportLimits.REQUEST.count();
             throw new InvalidInputException(
                     "grpc: received message larger than max (" + (object.size() + end - start) + " vs. " + maxBytes
                             + ")",
@@ -79,6 +91,10 @@ final class JsonObjectSplitter {
 
     /** Consumes a character and returns whether it ends the outermost object. */
     private boolean endsObject(byte character) throws InvalidInputException {
+        // Also in strings, because the lenient parser may see a string end elsewhere. Base64 has none of these.
+        if (character == ',' || character == ';' || character == '{' || character == '[') {
+            MemoryLimits.JSON_TOKENS.check(++tokens);
+        }
         if (inString) {
             if (escaped) {
                 escaped = false;
@@ -95,9 +111,10 @@ final class JsonObjectSplitter {
             case '"' -> inString = true;
             default -> {}
         }
-        if (depth > MAX_DEPTH) {
+        if (MemoryLimits.JSON_DEPTH.isExceededBy(depth)) {
             throw new InvalidInputException(
-                    "the request is nested too deeply: the limit is " + MAX_DEPTH + " levels", false);
+                    "the request is nested too deeply: the limit is " + MemoryLimits.JSON_DEPTH.max() + " levels",
+                    false);
         }
         if (depth < 0 || (depth == 0 && character != '}' && character != ']')) {
             throw new InvalidInputException("the request is not a JSON object", false);

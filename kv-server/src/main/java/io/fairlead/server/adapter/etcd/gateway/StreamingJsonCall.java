@@ -35,18 +35,22 @@ final class StreamingJsonCall implements JsonRequestReader.Listener, Responses {
     private boolean isClosed;
 
     StreamingJsonCall(
-            StreamingRpc<?> rpc, GatewayClient client, int maxBytes, Context context, ConversionQueue conversions) {
+            StreamingRpc<?> rpc,
+            GatewayClient client,
+            JsonRequestReader.Rules rules,
+            Context context,
+            ConversionQueue conversions) {
         this.rpc = rpc;
         this.client = client;
         this.context = context;
         this.conversions = conversions;
-        this.requests = new JsonRequestReader(client.requests(), rpc.request(), maxBytes, conversions, this);
+        this.requests = new JsonRequestReader(client, rpc.request(), rules, context, conversions, this);
     }
 
     void start() {
         client.onClose(this::close);
         call = rpc.open(client, this);
-        requests.start();
+        requests.start(false);
     }
 
     @Override
@@ -76,6 +80,7 @@ final class StreamingJsonCall implements JsonRequestReader.Listener, Responses {
         }
         int bytes = length;
         waitingBytes.addAndGet(bytes);
+        client.addUnread(parts.length == 1 ? bytes : 0); // The events of a watch are shared until they are converted.
         context.runOnContext(now -> write(parts, bytes));
     }
 
@@ -84,6 +89,7 @@ final class StreamingJsonCall implements JsonRequestReader.Listener, Responses {
             return;
         }
         conversions.run(bytes, () -> print(parts, bytes), text -> {
+            client.removeUnread(parts.length == 1 ? bytes : 0);
             if (isClosed) {
                 return;
             }

@@ -26,17 +26,22 @@ final class UnaryJsonCall implements JsonRequestReader.Listener, Reply {
     private final JsonRequestReader requests;
     private boolean isFinished;
 
-    UnaryJsonCall(UnaryRpc<?> rpc, GatewayClient client, int maxBytes, Context context, ConversionQueue conversions) {
+    UnaryJsonCall(
+            UnaryRpc<?> rpc,
+            GatewayClient client,
+            JsonRequestReader.Rules rules,
+            Context context,
+            ConversionQueue conversions) {
         this.rpc = rpc;
         this.client = client;
         this.context = context;
         this.conversions = conversions;
-        this.requests = new JsonRequestReader(client.requests(), rpc.request(), maxBytes, conversions, this);
+        this.requests = new JsonRequestReader(client, rpc.request(), rules, context, conversions, this);
     }
 
     void start() {
         client.onClose(() -> isFinished = true);
-        requests.start();
+        requests.start(true);
     }
 
     /** Cancels the call because its deadline has passed, so that work that has not started can be skipped. */
@@ -63,8 +68,8 @@ final class UnaryJsonCall implements JsonRequestReader.Listener, Reply {
 
     @Override
     public void send(byte[] response) {
-        client.trackResponseBytes(response.length);
         client.setPreparing(true);
+        client.addUnread(response.length);
         context.runOnContext(now -> print(new JsonPrinter(rpc.response(), response), response.length));
     }
 
@@ -83,7 +88,11 @@ final class UnaryJsonCall implements JsonRequestReader.Listener, Reply {
                         return;
                     }
                     printer.feed(piece);
+                    client.setPreparing(true);
+                    client.addUnread(piece.length);
                     conversions.run(piece.length, () -> printer.next(Integer.MAX_VALUE), text -> {
+                        client.setPreparing(false);
+                        client.removeUnread(piece.length);
                         if (text.failed() || isFinished) {
                             response.close();
                             finishWithError(new RpcError(Code.INTERNAL, "internal error: " + text.cause()));

@@ -27,11 +27,6 @@ final class WebSocketClient extends GatewayClient {
     }
 
     @Override
-    void closeConnection() {
-        socket.close();
-    }
-
-    @Override
     void onClose(Runnable action) {
         socket.closeHandler(closed -> {
             cancel();
@@ -43,7 +38,7 @@ final class WebSocketClient extends GatewayClient {
     void setStatus(int httpStatus) {}
 
     @Override
-    Future<Void> write(Buffer text, boolean endsMessage) {
+    Future<Void> send(Buffer text, boolean endsMessage) {
         if (endsMessage && !isWithinMessage) {
             return socket.writeTextMessage(text.toString(StandardCharsets.UTF_8));
         }

@@ -8,11 +8,14 @@ import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.proto.WatchResponse;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Requests;
 import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
+import io.fairlead.server.transport.Admission;
+import io.fairlead.server.transport.ClientMemory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -95,7 +98,8 @@ class StreamingJsonCallTest {
                     return stream;
                 });
         server = get(vertx.createHttpServer()
-                .requestHandler(new Gateway(rpcs, 1 << 20))
+                .requestHandler(
+                        new Gateway(rpcs, ClientMemory.of(MemoryBudget.forHeap()), Admission.EVERYBODY, 1 << 20))
                 .listen(0, "127.0.0.1"));
     }
 
