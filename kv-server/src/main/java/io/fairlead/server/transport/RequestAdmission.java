@@ -39,6 +39,7 @@ public final class RequestAdmission {
     /** A request that takes longer than this after it has arrived is waiting for something other than Raft. */
     private static final long MAX_PROCESSING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long CHECK_MILLIS = 100;
 
     /** Hears about an upload. It must not block. */
@@ -102,6 +103,7 @@ public final class RequestAdmission {
         private final long rank;
         private long receivedBytes;
         private long deadlineNanos;
+        private long waitingSinceNanos;
         private boolean isAdmitted;
         private boolean isWaiting;
         private boolean isClosed;
@@ -149,6 +151,7 @@ public final class RequestAdmission {
                 return true;
             }
             isWaiting = true;
+            waitingSinceNanos = timers.nanoTime();
             waiting.add(this);
             waitingBytes += bufferBytes;
             account.setBusy(true);
@@ -286,12 +289,11 @@ public final class RequestAdmission {
         List<Runnable> calls = new ArrayList<>();
         synchronized (this) {
             long now = timers.nanoTime();
+            admitWaiting(null, calls);
             boolean isContended = !waiting.isEmpty();
             for (Upload upload : List.copyOf(incomplete)) {
-                boolean isLate = now - upload.deadlineNanos >= 0;
-                if (isLate || (isContended && upload.isAdmitted && upload.account.isSlow())) {
-                    LimitExceededException cause =
-                            !isLate ? slowWhileOthersWait() : upload.isWaiting ? queueTimeout() : late();
+                LimitExceededException cause = causeToAbort(upload, now, isContended);
+                if (cause != null) {
                     upload.release();
                     calls.add(() -> upload.listener.onAborted(cause));
                 }
@@ -310,12 +312,20 @@ public final class RequestAdmission {
         calls.forEach(Runnable::run);
     }
 
-    private static LimitExceededException late() {
-        return TransportLimits.BODY_SECONDS.busy(TransportLimits.BODY_SECONDS.maxText());
-    }
-
-    private LimitExceededException queueTimeout() {
-        return TransportLimits.LARGE_REQUESTS.busy(LimitGroup.formatBytes(maxAdmittedBytes));
+    private @Nullable LimitExceededException causeToAbort(Upload upload, long now, boolean isContended) {
+        if (upload.isWaiting) {
+            long waited = now - upload.waitingSinceNanos;
+            if (admitted.isEmpty() && waited >= MAX_PROCESSING_NANOS) {
+                return upload.reject(); // Something other than uploads holds the memory, so the queue does not move.
+            }
+            return waited < MAX_WAIT_NANOS
+                    ? null
+                    : TransportLimits.LARGE_REQUESTS.busy(LimitGroup.formatBytes(maxAdmittedBytes));
+        }
+        if (now - upload.deadlineNanos >= 0) {
+            return TransportLimits.BODY_SECONDS.busy(TransportLimits.BODY_SECONDS.maxText());
+        }
+        return isContended && upload.isAdmitted && upload.account.isSlow() ? slowWhileOthersWait() : null;
     }
 
     private static LimitExceededException slowWhileOthersWait() {

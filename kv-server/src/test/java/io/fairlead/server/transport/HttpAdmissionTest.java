@@ -1,0 +1,108 @@
+package io.fairlead.server.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestMember;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.MemoryBudget.Use;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+class HttpAdmissionTest {
+    private static TestMember member;
+    private static HttpTester http;
+
+    @BeforeAll
+    static void start() throws IOException {
+        member = new TestMember();
+        http = new HttpTester(member.port());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        member.close();
+    }
+
+    private static Socket send(String text) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port());
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream().write(text.getBytes(UTF_8));
+        return socket;
+    }
+
+    private static String responseTo(String head) throws IOException {
+        try (Socket socket = send(head + "\r\nHost: localhost\r\nConnection: close\r\n\r\n")) {
+            BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+            StringBuilder response = new StringBuilder();
+            for (String line = in.readLine(); line != null; line = line.startsWith("{") ? null : in.readLine()) {
+                response.append(line).append('\n');
+            }
+            return response.toString();
+        }
+    }
+
+    @Test
+    void a_long_url_or_header_is_rejected_with_the_name_of_the_limit() throws IOException {
+        String filler = "x".repeat(65_600);
+
+        assertThat(responseTo("GET /" + filler + " HTTP/1.1")).contains(" 414 ", "http_request_line_bytes");
+        assertThat(responseTo("GET /version HTTP/1.1\r\nX: " + filler)).contains(" 431 ", "http_header_bytes");
+    }
+
+    @Test
+    void a_malformed_query_is_rejected_without_being_quoted() throws IOException {
+        assertThat(responseTo("GET /v1/kv/a?token=me:secret%zz HTTP/1.1"))
+                .contains(" 400 ")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void a_body_is_limited_after_decompression() throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (GZIPOutputStream zip = new GZIPOutputStream(compressed)) {
+            zip.write(new byte[3 << 20]);
+        }
+
+        var response = http.send("PUT", "/config/v1/documents/a", compressed.toByteArray(), "Content-Encoding", "gzip");
+
+        assertThat(response.status()).isEqualTo(413);
+        assertThat(response.body()).contains("request_bytes");
+    }
+
+    @Test
+    void unfinished_requests_are_counted_as_they_arrive_and_block_nobody() throws IOException {
+        MemoryBudget budget = member.replica().memory();
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < 40; i++) {
+                String target = i % 2 == 0 ? "PUT /v1/kv/a" : "POST /v3/kv/put";
+                sockets.add(send(target + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2000000\r\n\r\n"));
+            }
+            sockets.add(send("GET /version HTTP/1.1\r\nX: " + "x".repeat(50_000)));
+            await().until(() -> budget.bytes(Use.REQUESTS) >= 50_000);
+
+            assertThat(http.send("PUT", "/v1/kv/b", "x".repeat(400_000)).status())
+                    .isEqualTo(200);
+            assertThat(http.send("GET", "/v1/kv/b?raw").body()).hasSize(400_000);
+            assertThat(budget.bytes(Use.REQUESTS)).isLessThan(1 << 20);
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+        await().until(() -> budget.bytes(Use.REQUESTS) + budget.bytes(Use.RESPONSES) == 0);
+    }
+}

@@ -1,0 +1,107 @@
+package io.fairlead.server.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.MemoryBudget.Use;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RequestAdmissionTest {
+    private static final int MIB = 1 << 20;
+    private static final int START = RequestAdmission.PROOF_BYTES;
+
+    private final ManualTimers time = new ManualTimers();
+    /** Admits 6 MiB of large requests. */
+    private final MemoryBudget budget = new MemoryBudget(32 * MIB, time::nanoTime);
+
+    private final RequestAdmission admission = new RequestAdmission(budget, time);
+    private final List<String> events = new ArrayList<>();
+
+    private RequestAdmission.Upload open(String name, Object connection, int length) {
+        return admission.open(connection, length, 64 << 10, new RequestAdmission.Listener() {
+            @Override
+            public void onAdmitted() {
+                events.add(name + " admitted");
+            }
+
+            @Override
+            public void onAborted(LimitExceededException cause) {
+                events.add(name + " " + cause.getMessage().split(" ", -1)[1]);
+            }
+        });
+    }
+
+    private RequestAdmission.Upload started(String name, int length, boolean isAdmitted) {
+        RequestAdmission.Upload upload = open(name, name, length);
+        assertThat(upload.onReceived(START)).isEqualTo(isAdmitted);
+        return upload;
+    }
+
+    @Test
+    void an_announced_length_reserves_nothing_and_the_request_ends_at_its_deadline() {
+        open("silent", "a", 6 * MIB);
+        assertThat(budget.bytes(Use.REQUESTS)).isZero();
+        started("other", 6 * MIB, true).close();
+
+        time.advance(29_000);
+        assertThat(events).isEmpty();
+        time.advance(2_000);
+        assertThat(events).containsExactly("silent request_body_seconds");
+    }
+
+    @Test
+    void a_stalled_upload_loses_its_memory_only_when_another_waits() {
+        started("stalled", 6 * MIB, true);
+        time.advance(5_000);
+        assertThat(events).isEmpty();
+
+        started("other", MIB, false);
+        time.advance(100);
+
+        assertThat(events).containsExactly("stalled slow_client_milliseconds", "other admitted");
+    }
+
+    @Test
+    void an_upload_that_progresses_keeps_its_memory_and_the_shortest_waiting_one_is_next() {
+        RequestAdmission.Upload first = started("first", 6 * MIB, true);
+        started("long", 6 * MIB, false);
+        started("short", MIB, false);
+        for (int i = 0; i < 10; i++) {
+            first.onReceived(256 << 10);
+            time.advance(200);
+        }
+        assertThat(events).isEmpty();
+
+        first.close();
+
+        assertThat(events).containsExactly("short admitted");
+    }
+
+    @Test
+    void one_connection_takes_at_most_half_and_does_not_delay_others() {
+        assertThat(open("first", "same", 2 * MIB).onReceived(START)).isTrue();
+        assertThat(open("second", "same", 2 * MIB).onReceived(START)).isFalse();
+
+        started("other", 3 * MIB, true);
+    }
+
+    @Test
+    void a_full_queue_rejects_its_longest_request_and_closing_returns_all_memory() {
+        List<RequestAdmission.Upload> uploads = new ArrayList<>(List.of(started("first", 6 * MIB, true)));
+        for (int i = 0; i < 128; i++) {
+            uploads.add(started("long" + i, 2 * MIB, false));
+        }
+
+        assertThatThrownBy(() -> open("longer", "b", 3 * MIB).onReceived(START))
+                .hasMessageContaining("request_memory_bytes");
+        uploads.add(started("short", MIB, false));
+
+        assertThat(events).containsExactly("long127 request_memory_bytes");
+        uploads.forEach(RequestAdmission.Upload::close);
+        assertThat(budget.bytes(Use.REQUESTS)).isZero();
+    }
+}

@@ -1,0 +1,89 @@
+package io.fairlead.server.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.MemoryBudget.Use;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UnreadResponsesTest {
+    private static final int MIB = 1 << 20;
+
+    private final ManualTimers time = new ManualTimers();
+    /** Allows 3 MiB for one client. */
+    private final MemoryBudget budget = new MemoryBudget(32 * MIB, time::nanoTime);
+
+    private final UnreadResponses responses = new UnreadResponses(budget, time);
+    private final List<String> events = new ArrayList<>();
+
+    private UnreadResponses.Client client(String name) {
+        return responses.open(() -> events.add(name + " closed"));
+    }
+
+    @Test
+    void a_client_with_much_unread_data_waits_until_it_has_read_half() {
+        UnreadResponses.Client reader = client("reader");
+        reader.add(4 * MIB);
+        assertThat(reader.isBehind()).isTrue();
+        assertThat(client("other").isBehind()).isFalse();
+
+        reader.whenCaughtUp(() -> events.add("read"));
+        reader.remove(2 * MIB);
+        assertThat(events).isEmpty();
+        reader.remove(MIB);
+        assertThat(events).containsExactly("read");
+    }
+
+    @Test
+    void a_client_that_blocks_only_itself_is_closed_after_20_seconds() {
+        UnreadResponses.Client idle = client("idle");
+        idle.add(4 * MIB);
+        idle.whenCaughtUp(() -> events.add("read"));
+
+        time.advance(19_000);
+        assertThat(events).isEmpty();
+        time.advance(2_000);
+        assertThat(events).containsExactly("idle closed");
+    }
+
+    @Test
+    void when_memory_is_short_the_client_that_does_not_read_is_closed() {
+        UnreadResponses.Client reader = client("reader");
+        client("idle").add(10 * MIB);
+        reader.add(20 * MIB);
+        time.advance(1_000);
+        reader.markProgress(MIB);
+
+        client("other").add(3 * MIB);
+
+        assertThat(events).containsExactly("idle closed");
+        assertThat(budget.bytes(Use.RESPONSES)).isEqualTo(23 * MIB);
+    }
+
+    @Test
+    void a_client_without_unread_data_waits_only_briefly_for_others() {
+        budget.open(Use.RESPONSES).charge(33 * MIB);
+        UnreadResponses.Client other = client("other");
+        assertThat(other.isBehind()).isTrue();
+
+        other.whenCaughtUp(() -> events.add("read"));
+        time.advance(250);
+
+        assertThat(events).containsExactly("read");
+    }
+
+    @Test
+    void a_shared_payload_is_charged_once_until_its_last_reader_is_done() {
+        SharedPayloads payloads = new SharedPayloads(budget);
+        byte[] body = new byte[1000];
+        SharedPayloads.Hold first = payloads.hold(body, () -> {});
+        SharedPayloads.Hold second = payloads.hold(body, () -> {});
+
+        first.close();
+        assertThat(budget.bytes(Use.RESPONSES)).isEqualTo(1000);
+        second.close();
+        assertThat(budget.bytes(Use.RESPONSES)).isZero();
+    }
+}
