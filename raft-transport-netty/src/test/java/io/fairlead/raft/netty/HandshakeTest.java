@@ -212,6 +212,25 @@ class HandshakeTest {
         }
 
         @Test
+        void that_is_the_oldest_of_too_many_without_a_handshake() throws IOException {
+            Node two = nodes.start(2, options -> options.handshakeTimeout(Duration.ofHours(1)));
+            List<Socket> silent = new ArrayList<>();
+            try (Socket member = admitted(two)) {
+                for (int i = 0; i < 2 * Acceptor.MAX_UNIDENTIFIED; i++) {
+                    silent.add(RawPeer.dial(two.address()));
+                }
+
+                RawPeer.awaitClose(silent.get(0));
+                member.getOutputStream().write(RawPeer.bytesOf(HEARTBEAT));
+                Nodes.await("the message", () -> two.received.get() == 1);
+            } finally {
+                for (Socket socket : silent) {
+                    socket.close();
+                }
+            }
+        }
+
+        @Test
         void that_its_peer_has_replaced() throws IOException {
             Node two = nodes.start(2);
             try (Socket older = admitted(two);
