@@ -3,7 +3,9 @@ package io.fairlead.server.replica;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
@@ -33,6 +35,9 @@ final class IndexAdmission {
     /** An index does not learn of a revision that changed none of its keys, so a reservation also ends by time. */
     private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The leader's timer for a lease takes about 35 bytes, so the timers stay below a tenth of the heap. */
+    private final long maxLeases = Runtime.getRuntime().maxMemory() / 512;
+
     private final IndexAllowance allowance;
     private final KvStore store;
     private final LongSupplier nanoTime;
@@ -53,6 +58,11 @@ final class IndexAdmission {
 
     /** Runs {@code propose} if the request fits. Otherwise fails with a {@code LimitExceededException}. */
     CompletionStage<KvResult> admit(MessageLite request, Supplier<CompletionStage<KvResult>> propose) {
+        if (request instanceof LeaseGrantRequest
+                && store.limits().usage(DefaultLimit.CLUSTER).keys() >= maxLeases) {
+            return CompletableFuture.failedFuture(StoreLimits.LEASES_IN_HEAP.busy(
+                    maxLeases + " on this member; revoke leases, or raise the maximum heap (-Xmx)"));
+        }
         List<Change> changes = new ArrayList<>();
         collect(request, changes);
         if (changes.isEmpty()) {

@@ -110,6 +110,11 @@ public final class StoreLimits {
             "15 s, and 1/4 of the heap",
             "");
     static final Limit LONG_READS = QUEUES.number("queue_long_reads", "Queued long reads", 10_000, "");
+    static final Limit LEASES_IN_HEAP = GROUP.variable(
+            "store_leases_in_heap",
+            "Number of leases up to which a member grants more",
+            "1 per 512 bytes of the heap",
+            "");
     static final Limit LEASE_REQUESTS = QUEUES.variable(
             "queue_lease_requests",
             "Lease requests that wait for the leader",
