@@ -86,7 +86,7 @@ public final class IndexAllowance {
 
     /** Counts and returns the error for a write that does not fit. */
     public LimitExceededException full() {
-        return MemoryLimits.INDEXES.busy(
+        return MemoryLimits.INDEXES.full(
                 allowedBytes / MIB + " MiB on this member; delete instances or znodes, or enlarge the heap with -Xmx");
     }
 

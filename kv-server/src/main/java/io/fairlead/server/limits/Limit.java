@@ -1,5 +1,6 @@
 package io.fairlead.server.limits;
 
+import io.fairlead.server.limits.LimitExceededException.Kind;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -84,13 +85,19 @@ public final class Limit {
     /** Counts and returns the error for a request that will never fit. {@code actualMax} includes the unit. */
     public LimitExceededException tooLarge(String actualMax) {
         count();
-        return new LimitExceededException(this, message(actualMax), false);
+        return new LimitExceededException(this, message(actualMax), Kind.TOO_LARGE);
     }
 
     /** Counts and returns the error for a request that may succeed later. {@code actualMax} includes the unit. */
     public LimitExceededException busy(String actualMax) {
         count();
-        return new LimitExceededException(this, message(actualMax) + "; retry later", true);
+        return new LimitExceededException(this, message(actualMax) + "; retry later", Kind.BUSY);
+    }
+
+    /** Counts and returns the error for a request that fits only after data has been deleted. */
+    public LimitExceededException full(String actualMax) {
+        count();
+        return new LimitExceededException(this, message(actualMax), Kind.FULL);
     }
 
     private String message(String actualMax) {

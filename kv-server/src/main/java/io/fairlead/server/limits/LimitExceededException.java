@@ -5,12 +5,22 @@ public final class LimitExceededException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String limitName;
-    private final boolean isTemporary;
+    private final Kind kind;
 
-    LimitExceededException(Limit limit, String message, boolean isTemporary) {
+    /** What the client can do about it. */
+    public enum Kind {
+        /** Nothing: the request will never fit. */
+        TOO_LARGE,
+        /** Retry later, or at another member. */
+        BUSY,
+        /** Delete data, or raise the limit. */
+        FULL
+    }
+
+    LimitExceededException(Limit limit, String message, Kind kind) {
         super(message, null, false, false);
         this.limitName = limit.name();
-        this.isTemporary = isTemporary;
+        this.kind = kind;
     }
 
     /** Whether this error is about that limit. */
@@ -20,7 +30,12 @@ public final class LimitExceededException extends RuntimeException {
 
     /** Whether the same request may succeed later, or at another member. */
     public boolean isTemporary() {
-        return isTemporary;
+        return kind == Kind.BUSY;
+    }
+
+    /** What the client can do about it. */
+    public Kind kind() {
+        return kind;
     }
 
     @Override

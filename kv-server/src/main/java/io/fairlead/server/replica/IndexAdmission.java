@@ -60,7 +60,7 @@ final class IndexAdmission {
     CompletionStage<KvResult> admit(MessageLite request, Supplier<CompletionStage<KvResult>> propose) {
         if (request instanceof LeaseGrantRequest
                 && store.limits().usage(DefaultLimit.CLUSTER).keys() >= maxLeases) {
-            return CompletableFuture.failedFuture(StoreLimits.LEASES_IN_HEAP.busy(
+            return CompletableFuture.failedFuture(StoreLimits.LEASES_IN_HEAP.full(
                     maxLeases + " on this member; revoke leases, or raise the maximum heap (-Xmx)"));
         }
         List<Change> changes = new ArrayList<>();

@@ -32,7 +32,12 @@ public final class WebErrors {
             return of(known.status(), String.valueOf(known.getMessage()));
         }
         if (cause instanceof LimitExceededException exceeded) {
-            return of(exceeded.isTemporary() ? 503 : 413, exceeded.getMessage());
+            int status = switch (exceeded.kind()) {
+                case TOO_LARGE -> 413;
+                case BUSY -> 503;
+                case FULL -> 507;
+            };
+            return of(status, exceeded.getMessage());
         }
         if (cause instanceof AuthException denied) {
             return denied(denied.reason());
