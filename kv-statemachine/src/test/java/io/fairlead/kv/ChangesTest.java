@@ -116,7 +116,8 @@ class ChangesTest {
         for (int i = 0; i < 40; i++) {
             store.put("large", value);
         }
-        assertThat(store.store().dbSizeInUseBytes()).isGreaterThan(40L << 20);
+        // The estimate leaves out the newest block of the memory table.
+        assertThat(store.store().dbSizeInUseBytes()).isGreaterThan(39L << 20);
 
         store.compact(store.store().currentRevision());
         store.store().compacted(store.store().currentRevision()).join();

@@ -288,8 +288,20 @@ public final class KvDatabase {
      * each memory table: it may be nearly empty, and whether RocksDB has allocated it depends on the thread that wrote.
      */
     public long liveBytes() {
-        // Files first: data that is flushed in between must not count twice, or a write could be rejected for it.
-        long bytes = property("rocksdb.estimate-live-data-size");
+        // Data that is flushed between the readings would be in neither, and a NOSPACE alarm could be cleared for it.
+        long files = property("rocksdb.estimate-live-data-size");
+        while (true) {
+            long tables = memoryTableBytes();
+            long filesAfter = property("rocksdb.estimate-live-data-size");
+            if (filesAfter == files) {
+                return files + tables;
+            }
+            files = filesAfter;
+        }
+    }
+
+    private long memoryTableBytes() {
+        long bytes = 0;
         try {
             for (Family family : FAMILIES) {
                 long table = db.getLongProperty(handle(family), "rocksdb.size-all-mem-tables");
