@@ -45,7 +45,7 @@ public final class MemoryLimits {
             "Time for which a client may read or send less than 256 KiB/s while others wait for memory",
             500,
             "ms",
-            "The client is disconnected.");
+            "The client is disconnected. An upload that delays only requests of a similar size gets 5 s more.");
 
     /** The size of a JSON request, in tokens. */
     public static final Limit JSON_TOKENS =

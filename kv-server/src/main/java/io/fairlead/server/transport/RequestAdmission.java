@@ -41,6 +41,13 @@ public final class RequestAdmission {
 
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long CHECK_MILLIS = 100;
+    /**
+     * In a burst of similar requests, a busy client may send nothing for a while, so it gets several seconds. Checks are
+     * counted instead of time, so that a pause of this process does not count against a client.
+     */
+    private static final int SLOW_CHECKS = 50;
+
+    private static final int SLOW_CHECKS_FOR_SHORTER = 2;
 
     /** Hears about an upload. It must not block. */
     public interface Listener {
@@ -104,6 +111,7 @@ public final class RequestAdmission {
         private long receivedBytes;
         private long deadlineNanos;
         private long waitingSinceNanos;
+        private int slowChecks;
         private boolean isAdmitted;
         private boolean isWaiting;
         private boolean isClosed;
@@ -290,9 +298,13 @@ public final class RequestAdmission {
         synchronized (this) {
             long now = timers.nanoTime();
             admitWaiting(null, calls);
-            boolean isContended = !waiting.isEmpty();
+            boolean isStuck = admitted.isEmpty();
+            Upload blocked = waiting.stream()
+                    .filter(Upload::isWithinConnectionLimit)
+                    .findFirst()
+                    .orElse(null);
             for (Upload upload : List.copyOf(incomplete)) {
-                LimitExceededException cause = causeToAbort(upload, now, isContended);
+                LimitExceededException cause = causeToAbort(upload, now, blocked, isStuck);
                 if (cause != null) {
                     upload.release();
                     calls.add(() -> upload.listener.onAborted(cause));
@@ -312,10 +324,11 @@ public final class RequestAdmission {
         calls.forEach(Runnable::run);
     }
 
-    private @Nullable LimitExceededException causeToAbort(Upload upload, long now, boolean isContended) {
+    private @Nullable LimitExceededException causeToAbort(
+            Upload upload, long now, @Nullable Upload blocked, boolean isStuck) {
         if (upload.isWaiting) {
             long waited = now - upload.waitingSinceNanos;
-            if (admitted.isEmpty() && waited >= MAX_PROCESSING_NANOS) {
+            if (isStuck && waited >= MAX_PROCESSING_NANOS) {
                 return upload.reject(); // Something other than uploads holds the memory, so the queue does not move.
             }
             return waited < MAX_WAIT_NANOS
@@ -325,7 +338,14 @@ public final class RequestAdmission {
         if (now - upload.deadlineNanos >= 0) {
             return TransportLimits.BODY_SECONDS.busy(TransportLimits.BODY_SECONDS.maxText());
         }
-        return isContended && upload.isAdmitted && upload.account.isSlow() ? slowWhileOthersWait() : null;
+        upload.slowChecks = upload.isAdmitted && upload.account.isSlow() ? upload.slowChecks + 1 : 0;
+        if (blocked == null) {
+            return null;
+        }
+        boolean blocksShorter = blocked.connection != upload.connection && 2 * blocked.maxBytes <= upload.maxBytes;
+        return upload.slowChecks >= (blocksShorter ? SLOW_CHECKS_FOR_SHORTER : SLOW_CHECKS)
+                ? slowWhileOthersWait()
+                : null;
     }
 
     private static LimitExceededException slowWhileOthersWait() {

@@ -18,9 +18,9 @@ public final class TransportLimits {
     static final Limit ANONYMOUS_BODY = GROUP.bytes(
             "anonymous_body_bytes", "Size of the body of a login or another request without credentials", 16 << 10);
     static final Limit REQUEST_LINE =
-            GROUP.bytes("http_request_line_bytes", "Size of the URL of an HTTP/1 request", 64 << 10, "Status 414.");
+            GROUP.bytes("http_request_line_bytes", "Size of the URL of an HTTP/1 request", 2 << 20, "Status 414.");
     static final Limit HEADERS =
-            GROUP.bytes("http_header_bytes", "Size of the headers of an HTTP/1 request", 64 << 10, "Status 431.");
+            GROUP.bytes("http_header_bytes", "Size of the headers of an HTTP/1 request", 2 << 20, "Status 431.");
     static final Limit HTTP2_HEADERS = GROUP.bytes(
             "http2_header_bytes",
             "Size of the headers of an HTTP/2 or gRPC request",

@@ -56,7 +56,7 @@ class HttpAdmissionTest {
 
     @Test
     void a_long_url_or_header_is_rejected_with_the_name_of_the_limit() throws IOException {
-        String filler = "x".repeat(65_600);
+        String filler = "x".repeat((2 << 20) + 1);
 
         assertThat(responseTo("GET /" + filler + " HTTP/1.1")).contains(" 414 ", "http_request_line_bytes");
         assertThat(responseTo("GET /version HTTP/1.1\r\nX: " + filler)).contains(" 431 ", "http_header_bytes");

@@ -66,6 +66,17 @@ class RequestAdmissionTest {
     }
 
     @Test
+    void an_upload_may_pause_for_seconds_in_a_burst_of_similar_ones() {
+        started("paused", 4 * MIB, true);
+        started("similar", 4 * MIB, false);
+
+        time.advance(2_000);
+        assertThat(events).isEmpty();
+        time.advance(4_000);
+        assertThat(events).containsExactly("paused slow_client_milliseconds", "similar admitted");
+    }
+
+    @Test
     void an_upload_that_progresses_keeps_its_memory_and_the_shortest_waiting_one_is_next() {
         RequestAdmission.Upload first = started("first", 6 * MIB, true);
         started("long", 6 * MIB, false);
