@@ -148,8 +148,11 @@ final class PortListener implements Deployable {
         connection.exceptionHandler(PortListener::onClientError);
         if (connection instanceof ConnectionBase base) {
             tls.ifPresent(own -> own.initConnection(base.channel()));
-            base.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, TCP_PROBE_SECONDS);
-            base.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, TCP_PROBE_SECONDS);
+            // A connection that is reset during its first headers is reported when it is already closed.
+            if (base.channel().isOpen()) {
+                base.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, TCP_PROBE_SECONDS);
+                base.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, TCP_PROBE_SECONDS);
+            }
             if (base.channelHandlerContext().handler() instanceof Http2ConnectionHandler http2
                     && !rules.keepAliveInterval().isZero()) {
                 KeepAliveHandler.install(
