@@ -31,6 +31,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final String[] addresses;
 
     private List<String> options = List.of();
+    private List<String> javaOptions = List.of();
     private boolean areNamed;
 
     public ProcessCluster(Path directory, int size) {
@@ -49,6 +50,15 @@ public final class ProcessCluster implements AutoCloseable {
     /** What members are told from their next start on, beside who they are. */
     public void setOptions(String... further) {
         options = List.of(further);
+    }
+
+    /** Sets further JVM options, which apply from the next start. */
+    public void setJavaOptions(String... further) {
+        javaOptions = List.of(further);
+    }
+
+    public boolean isAlive(int member) {
+        return processes[member].isAlive();
     }
 
     /**
@@ -110,6 +120,7 @@ public final class ProcessCluster implements AutoCloseable {
             initialCluster.add("n" + each + "=" + peerUrl(each));
         }
         List<String> command = new ArrayList<>(program());
+        command.addAll(1, javaOptions);
         command.addAll(List.of(
                 "--name",
                 "n" + member,

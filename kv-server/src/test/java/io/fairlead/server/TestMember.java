@@ -12,6 +12,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.rpc.Rpcs;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -80,6 +81,11 @@ public final class TestMember implements AutoCloseable {
     /** What it serves over HTTP beside etcd's API. */
     public WebRoutes routes() {
         return server.routes();
+    }
+
+    /** Its gRPC methods. */
+    public Rpcs rpcs() {
+        return server.rpcs();
     }
 
     /** Its replica. */

@@ -1,0 +1,365 @@
+package io.fairlead.server.hostile;
+
+import static io.fairlead.server.hostile.Payloads.ascii;
+import static io.fairlead.server.hostile.Payloads.field;
+import static io.fairlead.server.hostile.Payloads.join;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.FreePort;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.ProcessCluster;
+import io.fairlead.server.rpc.Rpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No request ends a member with a 256 MB heap, or keeps it from serving others. */
+@Tag("extended")
+class HostileRequestsTest {
+    /** Root could disable authentication or change the membership with these, so they get no credentials. */
+    private static final Pattern ANONYMOUS_ONLY = Pattern.compile(
+            ".*/(AuthDisable|Member(Add|Remove|Update|Promote))|(POST|PUT|DELETE) /(v2|cluster/v1)/members.*");
+
+    /** These wait for an event by design, so silence is a valid outcome. */
+    private static final Pattern WAITING = Pattern.compile("(?i).*/(watch|lock|campaign|observe)");
+
+    private static final Duration MOMENT = Duration.ofMillis(300);
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int SENDERS = 6;
+    private static final String RANGE_JSON =
+            "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64("large"), base64("largf"));
+    private static final String WATCH_JSON =
+            "{\"create_request\":" + RANGE_JSON.replace("}", ",\"start_revision\":1}}");
+    private static final byte[] RANGE = join(field(1, ascii("large")), field(2, ascii("largf")));
+    private static final byte[] WATCH = field(1, join(RANGE, new byte[] {3 << 3, 1}));
+
+    private final int zooKeeperPort = FreePort.next();
+    private final int dnsPort = FreePort.next();
+    private final AbandonedConnections abandoned = new AbandonedConnections();
+    private final List<HttpRequests> routes = new ArrayList<>();
+    private final List<GrpcRequests> methods = new ArrayList<>();
+    private final List<ZooKeeperRequests> operations = new ArrayList<>();
+    private final Map<String, Integer> outcomes = new ConcurrentSkipListMap<>();
+    private final List<String> faults = new CopyOnWriteArrayList<>();
+    private ServerTables tables;
+    private int port;
+    private HttpTester http;
+    private String token;
+
+    private interface Sender<T> {
+        void send(T target) throws IOException;
+    }
+
+    private interface Phase {
+        void run() throws IOException;
+    }
+
+    @Test
+    void a_small_member_survives_hostile_variants_of_every_operation(@TempDir Path directory) throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
+            cluster.setJavaOptions("-XX:+ExitOnOutOfMemoryError");
+            cluster.setOptions(options(zooKeeperPort, dnsPort));
+            cluster.start(0);
+            tables = ServerTables.read(options(FreePort.next(), FreePort.next()));
+            cluster.awaitServing(0);
+            port = cluster.clientPort(0);
+            http = new HttpTester(port);
+            AdapterSupport.enableUsers(http);
+            token = AdapterSupport.token(http, "root");
+            storeLargeObjects();
+            listOperations();
+
+            WellBehavedClient client = new WellBehavedClient(port, token);
+            client.start();
+            try (abandoned) {
+                run(client, "1 complete HTTP", this::sendCompleteHttp);
+                run(client, "2 complete gRPC", this::sendCompleteGrpc);
+                run(client, "3 complete ZooKeeper", this::sendCompleteZooKeeper);
+                run(client, "4 unfinished", this::sendUnfinished);
+                run(client, "5 unread", this::sendUnread);
+                run(client, "6 unread large responses", this::sendUnreadLarge);
+            } catch (IOException | RuntimeException e) {
+                faults.add("the member became unreachable: " + e);
+            } finally {
+                client.stop();
+            }
+            System.out.printf(
+                    "%d routes, %d methods, %d op codes; %d abandoned connections; outcomes: %s%n"
+                            + "slowest of %d well-behaved requests, in ms: %s%n",
+                    tables.routes().size(),
+                    tables.rpcs().size(),
+                    tables.opCodes().size(),
+                    abandoned.total(),
+                    outcomes,
+                    client.requests.get(),
+                    client.slowestMillisByPhase);
+
+            SoftAssertions softly = new SoftAssertions();
+            softly.assertThat(cluster.isAlive(0)).as("the member is running").isTrue();
+            softly.assertThat(faults).as("hostile requests").isEmpty();
+            softly.assertThat(client.failures).as("well-behaved requests").isEmpty();
+            client.slowestMillisByPhase.forEach(
+                    (phase, millis) -> softly.assertThat(millis).as(phase).isLessThan(1000));
+            // The log also shows the failures of requests whose responses nobody read.
+            softly.assertThat(Files.readAllLines(cluster.logFile(0)).stream()
+                            .filter(Pattern.compile("internal error|unexpectedly|Unhandled|MemoryError|StackOverflow")
+                                    .asPredicate())
+                            .limit(10))
+                    .as("the log")
+                    .isEmpty();
+            softly.assertAll();
+
+            cluster.kill(0);
+            cluster.restartKilled();
+            http = new HttpTester(port);
+            token = AdapterSupport.token(http, "root");
+            assertThat(asRoot("GET", "/v1/kv/large?raw", "").length()).isEqualTo(500_000);
+            asRoot("PUT", "/v1/kv/small", "after the restart");
+        }
+    }
+
+    private static String[] options(int zooKeeperPort, int dnsPort) {
+        return new String[] {
+            "--enable-v2", "--zookeeper-port=" + zooKeeperPort, "--dns-port=" + dnsPort, "--bcrypt-cost=4"
+        };
+    }
+
+    private static void run(WellBehavedClient client, String name, Phase phase) throws IOException {
+        long start = System.nanoTime();
+        client.enter(name);
+        phase.run();
+        System.out.printf("%s: %d ms%n", name, (System.nanoTime() - start) / 1_000_000);
+    }
+
+    private void storeLargeObjects() throws IOException {
+        String value = "a".repeat(500_000);
+        asRoot("PUT", "/v1/kv/large", value);
+        asRoot("PUT", "/v2/keys/large?value=" + "a".repeat(60_000), "");
+        for (int i = 0; i < 8; i++) {
+            asRoot("PUT", "/v1/kv/large/" + i, value);
+            asRoot(
+                    "POST",
+                    "/v3/kv/put",
+                    "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64("large" + i), base64(value)));
+        }
+        for (String name : List.of("large", "large.yml")) {
+            asRoot("PUT", "/config/v1/documents/" + name, "a: " + value);
+            asRoot("PUT", "/config/v1/documents/" + name, "b: " + value);
+        }
+        for (int i = 0; i < 100; i++) {
+            asRoot(
+                    "PUT",
+                    "/registry/v1/services/large/instances/" + (i == 0 ? "large" : "i" + i),
+                    "{\"host\":\"127.0.0.1\",\"port\":%d,\"ttlSeconds\":0,\"metadata\":{\"a\":\"%s\"}}"
+                            .formatted(port, "a".repeat(20_000)));
+        }
+        exchange(zooKeeperPort, ZooKeeperRequests.createLargeNode());
+        try (RawConnection reader = new RawConnection(zooKeeperPort)) {
+            reader.send(new ZooKeeperRequests(OpCode.getData, true).unread(), PATIENCE);
+            assertThat(reader.read(text -> false, PATIENCE)).contains("a".repeat(1000));
+        }
+    }
+
+    private void listOperations() {
+        for (String credentials : List.of("", token)) {
+            for (HttpRequests route : tables.routes()) {
+                String name = tables.gateway().getOrDefault(route.template(), route.method() + " " + route.template());
+                if (credentials.isEmpty() || !ANONYMOUS_ONLY.matcher(name).matches()) {
+                    routes.add(new HttpRequests(route.method(), route.template(), credentials));
+                }
+            }
+            for (Rpc rpc : tables.rpcs()) {
+                if (credentials.isEmpty() || !ANONYMOUS_ONLY.matcher(rpc.name()).matches()) {
+                    methods.add(new GrpcRequests(rpc.name(), credentials));
+                }
+            }
+            tables.opCodes().forEach(code -> operations.add(new ZooKeeperRequests(code, !credentials.isEmpty())));
+        }
+    }
+
+    private void sendCompleteHttp() {
+        inParallel(routes, route -> {
+            boolean mayWait = WAITING.matcher(route.template()).matches();
+            for (Map.Entry<String, byte[]> variant : route.complete().entrySet()) {
+                try (RawConnection connection = new RawConnection(port)) {
+                    connection.send(variant.getValue(), PATIENCE);
+                    String response = connection.read(HostileRequestsTest::showsOutcome, mayWait ? MOMENT : PATIENCE);
+                    String status =
+                            response == null ? "silent" : response.isEmpty() ? "closed" : response.split(" ", 3)[1];
+                    count("HTTP " + status);
+                    if (response == null ? !mayWait : response.contains("internal error")) {
+                        faults.add(route + ", " + variant.getKey() + ": " + response);
+                    }
+                }
+            }
+        });
+    }
+
+    /** The gateway also uses status 500 for some of etcd's ordinary errors, so its body is needed. */
+    private static boolean showsOutcome(String response) {
+        return response.contains("\r\n\r\n")
+                && !(response.startsWith("HTTP/1.1 500") && response.endsWith("\r\n\r\n") && !response.contains("}"));
+    }
+
+    private void sendCompleteGrpc() {
+        ManagedChannel channel = GrpcRequests.channel(port);
+        try {
+            inParallel(methods, method -> {
+                boolean mayWait = WAITING.matcher(method.method()).matches();
+                GrpcRequests.MESSAGES.forEach((name, message) -> {
+                    Status status = method.call(channel, message, name.startsWith("gzip"), mayWait ? MOMENT : PATIENCE);
+                    count("gRPC " + status.getCode());
+                    if ((status.getCode() == Status.Code.DEADLINE_EXCEEDED && !mayWait)
+                            || String.valueOf(status.getDescription()).contains("internal error")) {
+                        faults.add(method + ", " + name + ": " + status);
+                    }
+                });
+            });
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private void sendCompleteZooKeeper() {
+        inParallel(operations, operation -> {
+            for (Map.Entry<String, byte[]> variant : operation.complete().entrySet()) {
+                count("ZooKeeper");
+                if (exchange(zooKeeperPort, variant.getValue()) == null) {
+                    faults.add(operation + ", " + variant.getKey() + ": no response");
+                }
+            }
+        });
+    }
+
+    private static <T> void inParallel(List<T> targets, Sender<T> sender) {
+        ExecutorService threads = Executors.newFixedThreadPool(SENDERS);
+        try {
+            List<Future<?>> results = new ArrayList<>();
+            for (T target : targets) {
+                results.add(threads.submit(() -> {
+                    sender.send(target);
+                    return target;
+                }));
+            }
+            for (Future<?> result : results) {
+                result.get();
+            }
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private void sendUnfinished() throws IOException {
+        for (HttpRequests route : routes) {
+            abandon(port, route.unfinished());
+        }
+        for (GrpcRequests method : methods) {
+            abandon(port, method.unfinished());
+        }
+        // Headers are read before the method is known, so one method stands for all.
+        for (int i = 0; i < 20; i++) {
+            abandon(port, methods.get(0).endlessHeaders());
+        }
+        for (ZooKeeperRequests operation : operations) {
+            abandon(zooKeeperPort, operation.unfinished());
+            // DNS has no table of operations. This announces a query of the maximum size.
+            abandon(dnsPort, List.of(join(new byte[] {-1, -1}, Payloads.filler(60_000))));
+        }
+    }
+
+    private void sendUnread() throws IOException {
+        for (HttpRequests route : routes) {
+            String body = route.template().endsWith("/kv/range")
+                    ? RANGE_JSON
+                    : route.template().equals("/v3/watch")
+                            ? WATCH_JSON
+                            : route.method().equals("GET") ? "" : "{}";
+            abandon(port, List.of(route.unread(body)));
+        }
+        for (GrpcRequests method : methods) {
+            byte[] message = method.method().contains("/Range")
+                    ? RANGE
+                    : method.method().endsWith("Watch/Watch") ? WATCH : new byte[0];
+            boolean isUnary = tables.rpcs().stream()
+                    .anyMatch(rpc -> rpc.name().equals(method.method()) && rpc instanceof Rpc.UnaryRpc<?>);
+            abandon(
+                    port,
+                    List.of(method.unread(message, isUnary || method.method().contains("/Range"))));
+        }
+        for (ZooKeeperRequests operation : operations) {
+            abandon(zooKeeperPort, List.of(operation.unread()));
+        }
+    }
+
+    /** Fills the whole window with the largest responses, which together are several times the heap. */
+    private void sendUnreadLarge() throws IOException {
+        List<byte[]> requests = List.of(
+                new HttpRequests("GET", "/v1/kv/{key*}", token).unread(""),
+                new HttpRequests("GET", "/registry/v1/services/{service}", token).unread(""),
+                new HttpRequests("GET", "/v1/health/service/{service}", token).unread(""),
+                new HttpRequests("GET", "/config/v1/documents/{name}", token).unread(""),
+                new HttpRequests("POST", "/v3/kv/range", token).unread(RANGE_JSON),
+                new HttpRequests("POST", "/v3/watch", token).unread(WATCH_JSON),
+                new GrpcRequests("etcdserverpb.KV/Range", token).unread(RANGE, true),
+                new GrpcRequests("etcdserverpb.Watch/Watch", token).unread(WATCH, false));
+        for (int sent = 0; sent < AbandonedConnections.WINDOW; sent += requests.size() + 1) {
+            for (byte[] request : requests) {
+                abandoned.add(port, request).awaitResponse(PATIENCE);
+            }
+            abandon(zooKeeperPort, List.of(new ZooKeeperRequests(OpCode.getData, true).unread()));
+        }
+    }
+
+    /** An occasional round trip keeps the window from closing connections before the member has seen them. */
+    private void abandon(int target, List<byte[]> requests) throws IOException {
+        for (byte[] request : requests) {
+            abandoned.add(target, request);
+            if (abandoned.total() % 20 == 0) {
+                http.send("GET", "/version");
+            }
+        }
+    }
+
+    private static String exchange(int target, byte[] request) throws IOException {
+        try (RawConnection connection = new RawConnection(target)) {
+            connection.send(request, PATIENCE);
+            return connection.read(text -> false, PATIENCE);
+        }
+    }
+
+    private String asRoot(String method, String path, String body) {
+        HttpTester.Answer answer = http.send(method, path, body, "Authorization", token);
+        assertThat(answer.status()).as(answer::body).isBetween(200, 201);
+        return answer.body();
+    }
+
+    private void count(String outcome) {
+        outcomes.merge(outcome, 1, Integer::sum);
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(ascii(text));
+    }
+}

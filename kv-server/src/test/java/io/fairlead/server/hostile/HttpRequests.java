@@ -1,0 +1,80 @@
+package io.fairlead.server.hostile;
+
+import static io.fairlead.server.hostile.Payloads.MEGABYTE;
+import static io.fairlead.server.hostile.Payloads.ascii;
+import static io.fairlead.server.hostile.Payloads.join;
+import static io.fairlead.server.hostile.Payloads.repeat;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The hostile variants of one HTTP route. An empty token means no credentials. */
+record HttpRequests(String method, String template, String token) {
+    private static final String JSON = "Content-Type: application/json\r\n";
+    private static final String CHUNKED = JSON + "Transfer-Encoding: chunked\r\n";
+    private static final byte[] LARGE = ascii("{\"name\":\"" + "a".repeat(MEGABYTE) + "\"}");
+    private static final byte[] OVERSIZED = ascii("{\"name\":\"" + "a".repeat(3 * MEGABYTE));
+    private static final byte[] OVERSIZED_CHUNK =
+            join(ascii(Integer.toHexString(OVERSIZED.length) + "\r\n"), OVERSIZED, ascii("\r\n0\r\n\r\n"));
+    private static final byte[] PART = ascii("{\"name\":\"" + "a".repeat(200_000));
+    private static final byte[] DEEP_JSON = ascii("{\"a\":[".repeat(2000) + "]}".repeat(2000));
+    private static final byte[] DEEP_YAML = ascii("- ".repeat(8000) + "a");
+    private static final byte[] DEEP_XML = ascii("<a>".repeat(2200) + "</a>".repeat(2200));
+
+    /** Requests that the member can answer or refuse at once, by name. */
+    Map<String, byte[]> complete() {
+        String gzip = JSON + "Content-Encoding: gzip\r\n";
+        Map<String, byte[]> requests = new LinkedHashMap<>();
+        requests.put("large body", request(JSON, LARGE));
+        // The gateway counts a body as it arrives. Other routes refuse it by its announced length.
+        byte[] sent = template.startsWith("/v3/") ? OVERSIZED : new byte[0];
+        requests.put("oversized body", join(head("", JSON + length(100 * MEGABYTE)), sent));
+        requests.put("oversized chunk", join(head("", CHUNKED), OVERSIZED_CHUNK));
+        requests.put("oversized URL", head("&a=" + "a".repeat(66_000), ""));
+        requests.put("oversized header", head("", "X-Filler: " + "a".repeat(66_000) + "\r\n"));
+        requests.put("deep filter", head("&filter=" + "(".repeat(8000), length(0)));
+        requests.put("deep JSON", request(JSON, DEEP_JSON));
+        requests.put("deep YAML", request("Content-Type: application/yaml\r\n", DEEP_YAML));
+        requests.put("deep XML", request("Content-Type: application/xml\r\n", DEEP_XML));
+        requests.put("gzip of 2 MB", request(gzip, Payloads.GZIP_2_MB));
+        requests.put("gzip of 100 MB", request(gzip, Payloads.GZIP_100_MB));
+        return requests;
+    }
+
+    List<byte[]> unfinished() {
+        return List.of(
+                join(head("", JSON + length(2 * MEGABYTE)), PART),
+                join(head("", JSON + length(10_000)), ascii("{\"a\":")),
+                join(head("", CHUNKED), ascii("100000\r\n"), PART),
+                ascii(firstLines("") + "X-Filler: " + "a".repeat(60_000)));
+    }
+
+    /** Pipelined valid requests. */
+    byte[] unread(String body) {
+        return repeat(request(JSON, ascii(body)), 4);
+    }
+
+    private byte[] request(String headers, byte[] body) {
+        return join(head("", headers + length(body.length)), body);
+    }
+
+    private static String length(int bytes) {
+        return "Content-Length: " + bytes + "\r\n";
+    }
+
+    private byte[] head(String query, String headers) {
+        return ascii(firstLines(query) + headers + "\r\n");
+    }
+
+    /** Reads name the large objects. Writes name others, so that the large ones remain. */
+    private String firstLines(String query) {
+        String name = method.equals("GET") ? "large" : "other";
+        String path = template.replace("{version}", "1")
+                .replace("{file}", name + "-default.yml")
+                .replaceAll("\\{[^}]*}", name);
+        return method + " " + path + "?from=1&to=2&recurse=true&serviceName=" + name + "&dataId=" + name
+                + "&group=DEFAULT_GROUP" + query + " HTTP/1.1\r\nHost: 127.0.0.1\r\n"
+                + (token.isEmpty() ? "" : "Authorization: " + token + "\r\n");
+    }
+}

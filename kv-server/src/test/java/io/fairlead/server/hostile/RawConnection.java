@@ -1,0 +1,76 @@
+package io.fairlead.server.hostile;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/** A loopback connection that sends arbitrary bytes. The member may close it, or stop reading, at any time. */
+final class RawConnection implements AutoCloseable {
+    private final SocketChannel channel = SocketChannel.open();
+
+    RawConnection(int port) throws IOException {
+        // Small buffers leave unread responses with the member, and a reset frees the local port at once.
+        channel.setOption(StandardSocketOptions.SO_RCVBUF, 16 << 10);
+        channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        channel.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        channel.configureBlocking(false);
+    }
+
+    /** Sends as much as the member accepts. */
+    void send(byte[] bytes, Duration patience) throws IOException {
+        int offset = 0;
+        do {
+            try {
+                offset += channel.write(ByteBuffer.wrap(bytes, offset, Math.min(256 << 10, bytes.length - offset)));
+            } catch (IOException closedByMember) {
+                return;
+            }
+        } while (offset < bytes.length && await(SelectionKey.OP_WRITE, patience));
+    }
+
+    /** Reads until the text is complete or the connection ends. Returns null if the member stays silent instead. */
+    String read(Predicate<String> isComplete, Duration patience) throws IOException {
+        StringBuilder text = new StringBuilder();
+        ByteBuffer buffer = ByteBuffer.allocate(16 << 10);
+        while (!isComplete.test(text.toString()) && text.length() < 64 << 10) {
+            if (!awaitResponse(patience)) {
+                return null;
+            }
+            try {
+                if (channel.read(buffer.clear()) < 0) {
+                    break;
+                }
+            } catch (IOException closedByMember) {
+                break;
+            }
+            text.append(new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1));
+        }
+        return text.toString();
+    }
+
+    /** Waits until there is something to read, without reading it. */
+    boolean awaitResponse(Duration patience) throws IOException {
+        return await(SelectionKey.OP_READ, patience);
+    }
+
+    private boolean await(int operation, Duration patience) throws IOException {
+        try (Selector selector = Selector.open()) {
+            channel.register(selector, operation);
+            return selector.select(patience.toMillis()) > 0;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}
