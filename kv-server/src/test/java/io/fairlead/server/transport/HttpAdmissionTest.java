@@ -63,6 +63,17 @@ class HttpAdmissionTest {
     }
 
     @Test
+    void an_announced_length_above_the_limit_is_rejected_before_the_body_arrives() throws IOException {
+        String length = " HTTP/1.1\r\nContent-Length: 100000000";
+
+        assertThat(responseTo("PUT /config/v1/documents/a" + length)).contains(" 413 ");
+        try (Socket socket = send("POST /v3/kv/put" + length + "\r\nHost: localhost\r\n\r\n")) {
+            assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8))
+                    .isEqualTo("HTTP/1.1 429");
+        }
+    }
+
+    @Test
     void a_malformed_query_is_rejected_without_being_quoted() throws IOException {
         assertThat(responseTo("GET /v1/kv/a?token=me:secret%zz HTTP/1.1"))
                 .contains(" 400 ")

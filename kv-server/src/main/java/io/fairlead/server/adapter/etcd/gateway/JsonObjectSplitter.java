@@ -76,13 +76,15 @@ final class JsonObjectSplitter {
 
     private void append(byte[] bytes, int start, int end) throws InvalidInputException {
         if (object.size() + end - start > maxBytes) {
-            TransportLimits.REQUEST.count();
-            throw new InvalidInputException(
-                    "grpc: received message larger than max (" + (object.size() + end - start) + " vs. " + maxBytes
-                            + ")",
-                    true);
+            throw new InvalidInputException(tooLarge((long) object.size() + end - start, maxBytes), true);
         }
         object.write(bytes, start, end - start);
+    }
+
+    /** Counts an object that is too large, and returns etcd's message for it. */
+    static String tooLarge(long bytes, int maxBytes) {
+        TransportLimits.REQUEST.count();
+        return "grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")";
     }
 
     private static boolean isWhitespace(byte character) {

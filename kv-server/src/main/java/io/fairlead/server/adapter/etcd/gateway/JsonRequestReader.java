@@ -85,7 +85,10 @@ final class JsonRequestReader implements RequestAdmission.Listener {
     void start(boolean unary) {
         isUnary = unary;
         client.whenFinished(this::releaseMemory);
-        if (unary) {
+        if (unary && client.contentLength() > rules.maxBytes()) {
+            reject(new RpcError(
+                    Code.RESOURCE_EXHAUSTED, JsonObjectSplitter.tooLarge(client.contentLength(), rules.maxBytes())));
+        } else if (unary) {
             upload();
         }
         in.exceptionHandler(broken -> {
