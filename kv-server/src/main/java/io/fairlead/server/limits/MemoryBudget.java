@@ -130,7 +130,7 @@ public final class MemoryBudget {
         return new Account(use, onEvicted);
     }
 
-    /** Evicts what can be evicted until the budget is no longer exceeded. Whoever waits for memory calls it regularly. */
+    /** Evicts what can be evicted until the budget is no longer exceeded. Called regularly while requests wait. */
     public void reclaim() {
         List<Runnable> evictions;
         synchronized (this) {
