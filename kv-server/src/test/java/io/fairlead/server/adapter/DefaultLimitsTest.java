@@ -60,22 +60,7 @@ class DefaultLimitsTest {
             String large = "x".repeat(200_000);
             String largeInstance = "{\"host\":\"10.0.0.1\",\"metadata\":{\"api\":\"" + large + "\"}}";
 
-            assertRefused(put(http, "@sys/registry/instances/a", large), 400, "instances_item");
-            assertRefused(http.send("PUT", INSTANCES + "a", largeInstance), 413, "instances_item");
-            put(http, DefaultLimit.INSTANCES.key(), "item=1MiB keys=1");
-            assertThat(http.send("PUT", INSTANCES + "a", largeInstance).status())
-                    .isBetween(200, 201);
-            assertRefused(http.send("PUT", INSTANCES + "b", INSTANCE), 507, "instances_keys");
-            assertRefused(
-                    http.send("POST", "/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.2&port=80"),
-                    507,
-                    "instances_keys");
-            put(http, DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
-            assertThat(http.send("DELETE", INSTANCES + "a").status()).isBetween(200, 204);
-
-            put(http, DefaultLimit.CONSUL_SESSIONS.key(), "keys=0");
-            assertRefused(http.send("PUT", "/v1/session/create", "{}"), 507, "consul_sessions_keys");
-
+            // Znodes come first: an instance is mirrored to the tree, where its znodes count toward the limit.
             put(http, DefaultLimit.ZNODES.key(), "item=1KiB keys=1");
             assertRefused(http.send("POST", "/znodes/v1/a", large), 413, "znodes_item");
             assertThat(http.send("POST", "/znodes/v1/a", "small").status()).isEqualTo(201);
@@ -91,6 +76,22 @@ class DefaultLimitsTest {
             } finally {
                 client.close();
             }
+
+            assertRefused(put(http, "@sys/registry/instances/a", large), 400, "instances_item");
+            assertRefused(http.send("PUT", INSTANCES + "a", largeInstance), 413, "instances_item");
+            put(http, DefaultLimit.INSTANCES.key(), "item=1MiB keys=1");
+            assertThat(http.send("PUT", INSTANCES + "a", largeInstance).status())
+                    .isBetween(200, 201);
+            assertRefused(http.send("PUT", INSTANCES + "b", INSTANCE), 507, "instances_keys");
+            assertRefused(
+                    http.send("POST", "/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.2&port=80"),
+                    507,
+                    "instances_keys");
+            put(http, DefaultLimit.INSTANCES.key(), "item=1 keys=0 bytes=0");
+            assertThat(http.send("DELETE", INSTANCES + "a").status()).isBetween(200, 204);
+
+            put(http, DefaultLimit.CONSUL_SESSIONS.key(), "keys=0");
+            assertRefused(http.send("PUT", "/v1/session/create", "{}"), 507, "consul_sessions_keys");
         }
     }
 }
