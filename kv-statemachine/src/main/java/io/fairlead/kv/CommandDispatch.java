@@ -15,6 +15,7 @@ import io.fairlead.kv.apply.TreeExecutor;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.CompactionRequest;
@@ -123,6 +124,7 @@ final class CommandDispatch {
                     STORE_COMPARE,
                     STORE_HASH,
                     AUTH,
+                    ACCESS,
                     RAISE_FEATURE_LEVEL,
                     SKIP_REVISIONS -> Effect.REMARKS;
         };
@@ -136,7 +138,7 @@ final class CommandDispatch {
             case TXN -> Need.of((TxnRequest) request);
             case TREE -> TreeWrites.need(((TreeRequest) request).getWritesList());
             case ATOMIC_WRITE -> Need.of((AtomicWriteRequest) request);
-            case LEASE_GRANT -> Need.USER;
+            case LEASE_GRANT -> Need.SESSION;
             case LEASE_REVOKE -> Need.ofLease(((LeaseRevokeRequest) request).getID());
             case ALARM -> ((AlarmRequest) request).getAction() == AlarmRequest.AlarmAction.GET ? Need.USER : Need.ROOT;
             case COMPACTION,
@@ -147,6 +149,7 @@ final class CommandDispatch {
                     STORE_COMPARE,
                     STORE_HASH,
                     AUTH,
+                    ACCESS,
                     RAISE_FEATURE_LEVEL,
                     SKIP_REVISIONS -> Need.ROOT;
         };
@@ -181,6 +184,7 @@ final class CommandDispatch {
                         : KvResult.failed(KvError.LEADER_CHANGED);
             }
             case AUTH -> auth.execute((ChangeAuthRequest) request);
+            case ACCESS -> auth.execute((ChangeAccessRequest) request);
             case ATOMIC_WRITE ->
                 atomicWrites.execute((AtomicWriteRequest) request, user, command.term(), maxAnswerBytes);
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(((RaiseFeatureLevelRequest) request).getLevel());

@@ -20,6 +20,9 @@ public final class FeatureLevel {
     /** Adds the built-in limits of {@code DefaultLimit}. It is the same level as {@link #ATOMIC_WRITES}. */
     public static final int DEFAULT_LIMITS = ATOMIC_WRITES;
 
+    /** Adds {@link KvCommand.Kind#ACCESS}. It is the same level as {@link #ATOMIC_WRITES}. */
+    public static final int RESOURCE_GRANTS = ATOMIC_WRITES;
+
     /** The highest level that this build supports. */
     public static final int SUPPORTED = ATOMIC_WRITES;
 

@@ -8,6 +8,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.CheckpointLeasesRequest;
 import io.fairlead.kv.proto.CompactionRequest;
@@ -86,7 +87,9 @@ public final class KvCommand {
         /**
          * A {@code SkipRevisionsRequest}: advances the revision to the origin's clock. See {@link RestoredRevisions}.
          */
-        SKIP_REVISIONS(40, SkipRevisionsRequest.parser());
+        SKIP_REVISIONS(40, SkipRevisionsRequest.parser()),
+        /** A {@code ChangeAccessRequest}: changes a grant by resource, an API token or an anonymous user. */
+        ACCESS(41, ChangeAccessRequest.parser());
 
         private static final Kind[] ALL = values();
 
@@ -113,6 +116,7 @@ public final class KvCommand {
                         TREE,
                         RAISE_FEATURE_LEVEL -> FeatureLevel.INITIAL;
                 case ATOMIC_WRITE, QUOTA_ALARM, SKIP_REVISIONS -> FeatureLevel.ATOMIC_WRITES;
+                case ACCESS -> FeatureLevel.RESOURCE_GRANTS;
             };
         }
 

@@ -10,24 +10,30 @@ import io.fairlead.kv.auth.Accounts.Totals;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.limit.Limits;
+import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.AuthRoleGrantPermissionRequest;
 import io.fairlead.kv.proto.AuthRoleRevokePermissionRequest;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.AuthUserAddRequest;
 import io.fairlead.kv.proto.AuthUserChangePasswordRequest;
+import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.Role;
+import io.fairlead.kv.proto.SetGrant;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.table.AuthTable;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes users, roles and permissions, by etcd's rules.
+ * Changes users, roles and permissions, by etcd's rules. An API token, and the anonymous callers of a protocol, are each
+ * stored as a user without a password, so that backups, limits and permission checks need no separate rules for them.
  *
  * <p><b>Threads:</b> the applier.
  */
@@ -67,8 +73,21 @@ public final class AuthExecutor {
 
     /** Executes a change. */
     public KvResult execute(ChangeAuthRequest request) {
+        return execute(() -> change(request));
+    }
+
+    /** Executes a change of a grant, an API token or an anonymous user. */
+    public KvResult execute(ChangeAccessRequest request) {
+        return execute(() -> switch (request.getChangeCase()) {
+            case SET_GRANT -> setGrant(request.getSetGrant());
+            case PUT_USER -> putSpecialUser(request.getPutUser());
+            case CHANGE_NOT_SET -> throw new Refused(KvError.MALFORMED_COMMAND);
+        });
+    }
+
+    private KvResult execute(BooleanSupplier change) {
         try {
-            if (change(request)) {
+            if (change.getAsBoolean()) {
                 AuthState state = accounts.state();
                 table.set(state.toBuilder().setRevision(state.getRevision() + 1).build());
             }
@@ -141,6 +160,37 @@ public final class AuthExecutor {
         return true;
     }
 
+    private boolean putSpecialUser(User user) {
+        String name = user.getName().toStringUtf8();
+        requireName(name, KvError.USER_EMPTY);
+        User existing = accounts.user(name);
+        if (existing != null && !(existing.getAnonymous() && user.getAnonymous())) {
+            throw new Refused(KvError.USER_EXISTS);
+        }
+        ApiToken token = user.getApiToken();
+        if (user.hasApiToken() && accounts.apiToken(token.getHash()) != null) {
+            throw invalid("another API token has the same value");
+        }
+        if (!token.getUser().isEmpty() && Accounts.isSpecial(user(token.getUser()))) {
+            throw invalid("an API token cannot be bound to another token or to anonymous callers");
+        }
+        user.getRolesList().forEach(role -> checkGrantable(user, role));
+        put(user);
+        return true;
+    }
+
+    private void checkGrantable(User user, String role) {
+        if (!role.equals(Accounts.ROOT)) {
+            role(role);
+        } else if (user.getAnonymous()) {
+            throw invalid("anonymous callers cannot have the root role");
+        }
+    }
+
+    private static Refused invalid(String reason) {
+        return new Refused(KvResult.failed(KvError.INVALID_AUTH_MANAGEMENT, reason));
+    }
+
     private void put(User user) {
         User before = accounts.user(user.getName().toStringUtf8());
         checkLimits(before, user, accounts.totals().replacing(before, user));
@@ -194,7 +244,16 @@ public final class AuthExecutor {
         }
         user(name);
         table.removeUser(name);
+        // Otherwise a later user of the same name would inherit the tokens.
+        removeUsers(user -> user.getApiToken().getUser().equals(name));
         return true;
+    }
+
+    private void removeUsers(Predicate<User> condition) {
+        accounts.users().stream()
+                .filter(condition)
+                .toList()
+                .forEach(user -> table.removeUser(user.getName().toStringUtf8()));
     }
 
     private User user(String name) {
@@ -216,10 +275,8 @@ public final class AuthExecutor {
     }
 
     private boolean grantRole(String name, String role) {
-        User user = user(name);
-        if (!role.equals(Accounts.ROOT)) {
-            role(role);
-        }
+        User user = userWithEditableRoles(name);
+        checkGrantable(user, role);
         if (user.getRolesList().contains(role)) {
             return false;
         }
@@ -230,11 +287,20 @@ public final class AuthExecutor {
         return true;
     }
 
+    private User userWithEditableRoles(String name) {
+        User user = user(name);
+        if (Accounts.isSpecial(user)) {
+            throw invalid(
+                    "the role of an API token or of anonymous callers is set with kvctl token or kvctl anonymous");
+        }
+        return user;
+    }
+
     private boolean revokeRole(String name, String role) {
         if (accounts.isEnabled() && name.equals(Accounts.ROOT) && role.equals(Accounts.ROOT)) {
             throw new Refused(KvError.INVALID_AUTH_MANAGEMENT);
         }
-        if (!takeFrom(user(name), role)) {
+        if (!takeFrom(userWithEditableRoles(name), role)) {
             throw new Refused(KvError.ROLE_NOT_GRANTED);
         }
         return true;
@@ -273,6 +339,7 @@ public final class AuthExecutor {
         }
         role(name);
         table.removeRole(name);
+        removeUsers(user -> Accounts.isSpecial(user) && user.getRolesList().contains(name));
         accounts.users().forEach(user -> takeFrom(user, name));
         return true;
     }
@@ -281,20 +348,47 @@ public final class AuthExecutor {
         if (!request.hasPerm()) {
             throw new Refused(KvError.PERMISSION_NOT_GIVEN);
         }
-        Permission granted = request.getPerm();
+        Permission granted = validate(request.getPerm());
+        Role role = role(request.getName());
+        List<Permission> permissions = without(role, granted.getKey(), granted.getRangeEnd());
+        permissions.add(granted);
+        put(role, permissions);
+        return true;
+    }
+
+    private static Permission validate(Permission granted) {
         KeyRange range = KeyRange.of(
                 granted.getKey().toByteArray(), granted.getRangeEnd().toByteArray());
         if (granted.getKey().isEmpty() || range.isEmpty() || granted.getPermType() == Permission.Type.UNRECOGNIZED) {
             throw new Refused(KvError.INVALID_AUTH_MANAGEMENT);
         }
-        Role role = role(request.getName());
-        List<Permission> permissions = without(role, granted.getKey(), granted.getRangeEnd());
-        permissions.add(granted);
+        return granted;
+    }
+
+    private void put(Role role, List<Permission> permissions) {
         permissions.sort(BY_KEY);
         put(role.toBuilder()
                 .clearKeyPermission()
                 .addAllKeyPermission(permissions)
                 .build());
+    }
+
+    /** Grants may overlap, so each has permissions of its own, and revoking one leaves the others complete. */
+    private boolean setGrant(SetGrant request) {
+        if (request.getGrant().isEmpty()) {
+            throw new Refused(KvError.MALFORMED_COMMAND);
+        }
+        Role role = role(request.getRole());
+        List<Permission> permissions = new ArrayList<>(role.getKeyPermissionList());
+        boolean existed = permissions.removeIf(old -> old.getGrant().equals(request.getGrant()));
+        if (!existed && request.getPermissionsCount() == 0) {
+            throw new Refused(KvError.PERMISSION_NOT_GRANTED);
+        }
+        for (Permission granted : request.getPermissionsList()) {
+            permissions.add(
+                    validate(granted).toBuilder().setGrant(request.getGrant()).build());
+        }
+        put(role, permissions);
         return true;
     }
 

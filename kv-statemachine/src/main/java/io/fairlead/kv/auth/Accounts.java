@@ -1,5 +1,6 @@
 package io.fairlead.kv.auth;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.Role;
@@ -29,6 +30,8 @@ public final class Accounts {
 
     private final Map<String, User> users = new ConcurrentSkipListMap<>();
     private final Map<String, Role> roles = new ConcurrentSkipListMap<>();
+    /** The users that stand for API tokens, by the hash of the token. */
+    private final Map<ByteString, User> apiTokens = new ConcurrentHashMap<>();
     /** Cached permissions by user. An entry from an older auth revision is recomputed on demand. */
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
 
@@ -96,6 +99,21 @@ public final class Accounts {
         return users.get(name);
     }
 
+    /** Returns whether a user record stands for an API token or for anonymous callers. */
+    public static boolean isSpecial(User user) {
+        return user.hasApiToken() || user.getAnonymous();
+    }
+
+    /** Returns the record of the API token with this hash, or null if there is none. */
+    public @Nullable User apiToken(ByteString hash) {
+        return apiTokens.get(hash);
+    }
+
+    /** Returns whether there is any API token. */
+    public boolean hasApiTokens() {
+        return !apiTokens.isEmpty();
+    }
+
     /** Returns all users, ordered by name. */
     public Collection<User> users() {
         return Collections.unmodifiableCollection(users.values());
@@ -123,10 +141,14 @@ public final class Accounts {
             return Optional.of(KvError.USER_EMPTY);
         }
         Rights held = rights(user);
-        return held != null && need.isMetBy(held, attached) ? Optional.empty() : Optional.of(KvError.PERMISSION_DENIED);
+        if (held == null) {
+            return Optional.of(KvError.PERMISSION_DENIED);
+        }
+        return need.isMetBy(held, attached) ? Optional.empty() : Optional.of(held.denial());
     }
 
-    private @Nullable Rights rights(String name) {
+    /** Returns the effective permissions of a user, or null if there is no such user. */
+    public @Nullable Rights rights(String name) {
         long revision = state.getRevision();
         Rights known = rights.get(name);
         if (known != null && known.revision() == revision) {
@@ -149,11 +171,18 @@ public final class Accounts {
     /** Adds a user, or replaces the user with the same name. */
     public void put(User user) {
         setTotals(totals.replacing(users.put(user.getName().toStringUtf8(), user), user));
+        if (user.hasApiToken()) {
+            apiTokens.put(user.getApiToken().getHash(), user);
+        }
     }
 
     /** Removes a user. */
     public void removeUser(String name) {
-        setTotals(totals.replacing(users.remove(name), null));
+        User removed = users.remove(name);
+        setTotals(totals.replacing(removed, null));
+        if (removed != null && removed.hasApiToken()) {
+            apiTokens.remove(removed.getApiToken().getHash());
+        }
     }
 
     /** Adds a role, or replaces the role with the same name. */

@@ -75,8 +75,40 @@ final class KeyRanges {
         }
     }
 
+    /** Returns the parts of a range that are in these, in key order. */
+    List<KeyRange> within(KeyRange range) {
+        List<KeyRange> parts = new ArrayList<>();
+        for (int i = Math.max(0, countStartingUpTo(range.from()) - 1); i < ranges.size(); i++) {
+            KeyRange own = ranges.get(i);
+            if (!range.endsAfter(own.from(), 0, own.from().length)) {
+                break;
+            }
+            byte[] from = Arrays.compareUnsigned(own.from(), range.from()) > 0 ? own.from() : range.from();
+            byte[] to = range.to() == null || isBefore(own.to(), range.to()) ? own.to() : range.to();
+            KeyRange part = KeyRange.between(from, to);
+            if (!part.isEmpty()) {
+                parts.add(part);
+            }
+        }
+        return parts;
+    }
+
+    /** Returns whether at least one key of a range is in these. */
+    boolean meet(KeyRange range) {
+        int next = countStartingUpTo(range.from());
+        return !range.isEmpty()
+                && ((next > 0 && ranges.get(next - 1).meets(range))
+                        || (next < ranges.size() && ranges.get(next).meets(range)));
+    }
+
     /** The range that has a key; null if none does. */
     private @Nullable KeyRange around(byte[] key) {
+        int count = countStartingUpTo(key);
+        KeyRange last = count == 0 ? null : ranges.get(count - 1);
+        return last != null && last.contains(key) ? last : null;
+    }
+
+    private int countStartingUpTo(byte[] key) {
         int low = 0;
         int high = ranges.size();
         while (low < high) {
@@ -87,7 +119,6 @@ final class KeyRanges {
                 high = middle;
             }
         }
-        KeyRange last = low == 0 ? null : ranges.get(low - 1);
-        return last != null && last.contains(key) ? last : null;
+        return low;
     }
 }

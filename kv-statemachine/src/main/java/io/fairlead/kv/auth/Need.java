@@ -1,6 +1,7 @@
 package io.fairlead.kv.auth;
 
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
@@ -21,8 +22,11 @@ public interface Need {
     /** Marks a request that needs no authentication. */
     Need NOTHING = (rights, attached) -> true;
 
-    /** Allows any authenticated user. */
+    /** Allows any authenticated user, and anonymous callers if their protocol has a role for them. */
     Need USER = (rights, attached) -> true;
+
+    /** Allows a lease or a session: to any authenticated user, and to anonymous callers that may write something. */
+    Need SESSION = (rights, attached) -> !rights.isAnonymous() || rights.mayWriteAny(KeyRange.all());
 
     /** Requires the root role. */
     Need ROOT = (rights, attached) -> rights.isRoot();
@@ -42,7 +46,39 @@ public interface Need {
 
     /** Returns the requirement for reading a key range. */
     static Need reading(KeyRange range) {
-        return (rights, attached) -> rights.mayRead(range);
+        return new OnRange(range, (rights, attached) -> rights.mayRead(range));
+    }
+
+    /** Returns the requirement for changing what is stored in a key range: read and write permission. */
+    static Need writing(KeyRange range) {
+        return new OnRange(range, (rights, attached) -> rights.mayRead(range) && rights.mayWrite(range));
+    }
+
+    /**
+     * Returns the requirement for a list whose result is filtered by the caller's {@link Rights}. Any user meets it. An
+     * anonymous caller that may read nothing in the range does not, so that it is asked for credentials.
+     */
+    static Need listing(KeyRange range) {
+        return new OnRange(range, (rights, attached) -> !rights.isAnonymous() || rights.mayReadAny(range));
+    }
+
+    /** A requirement that concerns one key range. Logs and limits see it as a request for that range. */
+    record OnRange(KeyRange range, Need need) implements Need {
+        @Override
+        public boolean isMetBy(Rights rights, AttachedKeys attached) {
+            return need.isMetBy(rights, attached);
+        }
+
+        @Override
+        public MessageLite request() {
+            RangeRequest.Builder request =
+                    RangeRequest.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(range.from()));
+            byte[] to = range.to();
+            if (!range.isSingle()) {
+                request.setRangeEnd(UnsafeByteOperations.unsafeWrap(to == null ? new byte[1] : to));
+            }
+            return request.build();
+        }
     }
 
     /** Returns the request that has this requirement, for use in logs, or null if it is not known. */

@@ -1,6 +1,7 @@
 package io.fairlead.kv.auth;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
@@ -10,10 +11,18 @@ import java.util.Map;
 
 /** The effective permissions of a user, combined from all of the user's roles. Immutable. */
 public final class Rights {
+    /** The permissions of the server, and of every caller when authentication is disabled. */
+    public static final Rights ALL =
+            of(0, User.newBuilder().addRoles(Accounts.ROOT).build(), Map.of());
+
+    /** The permissions of a caller without valid credentials. */
+    public static final Rights NONE = of(0, User.getDefaultInstance(), Map.of());
+
     private final long revision;
     private final String user;
     private final List<String> roles;
     private final boolean isRoot;
+    private final boolean isAnonymous;
     private final KeyRanges readable;
     private final KeyRanges writable;
 
@@ -22,6 +31,7 @@ public final class Rights {
         this.user = user.getName().toStringUtf8();
         this.roles = user.getRolesList();
         this.isRoot = roles.contains(Accounts.ROOT);
+        this.isAnonymous = user.getAnonymous();
         this.readable = readable;
         this.writable = writable;
     }
@@ -52,12 +62,13 @@ public final class Rights {
         return 256 + 2L * user.length() + readable.heapBytes() + writable.heapBytes();
     }
 
-    long revision() {
+    /** Returns the auth revision that these permissions were computed from. */
+    public long revision() {
         return revision;
     }
 
-    /** Returns the name of the user. */
-    String user() {
+    /** Returns the name of the user; empty for {@link #ALL} and {@link #NONE}. */
+    public String user() {
         return user;
     }
 
@@ -79,6 +90,31 @@ public final class Rights {
     /** Returns whether the user may write every possible key in the range. */
     public boolean mayWrite(KeyRange range) {
         return isRoot || writable.cover(range);
+    }
+
+    /** Returns whether the caller has no credentials, and these are the permissions of its protocol's anonymous role. */
+    public boolean isAnonymous() {
+        return isAnonymous;
+    }
+
+    /** Returns the error for a missing permission. An anonymous caller is asked for credentials. */
+    public KvError denial() {
+        return isAnonymous ? KvError.USER_EMPTY : KvError.PERMISSION_DENIED;
+    }
+
+    /** Returns whether the user may read at least one possible key in the range. */
+    public boolean mayReadAny(KeyRange range) {
+        return isRoot || readable.meet(range);
+    }
+
+    /** Returns whether the user may write at least one possible key in the range. */
+    public boolean mayWriteAny(KeyRange range) {
+        return isRoot || writable.meet(range);
+    }
+
+    /** Returns the parts of a range that the user may read, in key order. */
+    public List<KeyRange> readable(KeyRange range) {
+        return isRoot ? List.of(range) : readable.within(range);
     }
 
     /** Returns whether the user may read all keys of a lease. */
