@@ -6,6 +6,7 @@ import io.fairlead.server.Version;
 import io.fairlead.server.adapter.AdapterModules;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterHost;
+import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.members.PeerFanOut;
 import io.fairlead.server.members.PeerHttpHandler;
@@ -69,21 +70,24 @@ final class AdapterWiring {
                 storeServices.selfPreservation(),
                 InstanceProbe.network(ProbeAddressFilter.allowing(config.rules().checkedNetworks())));
         startup.addBackgroundTask(registryServices::close);
-        AdapterContext context = new AdapterContext(
-                config,
-                replica,
-                authenticator,
-                registryServices.registry(),
-                new ConfigCenter(replica, config.rules().compactsAtQuota()),
-                registryServices.worker(),
-                clock,
-                peers,
-                peerHandler,
-                stats,
-                new WebRoutes(),
-                rpcs,
-                host);
-        AdapterModules.ALL.forEach(module -> module.start(context));
-        return context.routes();
+        ConfigCenter configCenter = new ConfigCenter(replica, config.rules().compactsAtQuota());
+        WebRoutes routes = new WebRoutes();
+        for (AdapterModule module : AdapterModules.ALL) {
+            module.start(new AdapterContext(
+                    config,
+                    replica,
+                    authenticator,
+                    registryServices.registry(),
+                    configCenter,
+                    registryServices.worker(),
+                    clock,
+                    peers,
+                    peerHandler,
+                    stats,
+                    routes.of(module.protocol()),
+                    rpcs,
+                    host));
+        }
+        return routes;
     }
 }

@@ -93,8 +93,14 @@ final class AuditRecorder {
         record(caller, RequestSummary.of(request), outcome);
     }
 
-    private void record(Caller caller, List<String> objects, String outcome) {
-        audit.done(new Audit.Deed(authorizer.userName(caller), caller.address(), caller.call(), objects, outcome));
+    /** Records a request. If it has named no key yet, its path stands for its object. */
+    void record(Caller caller, List<String> objects, String outcome) {
+        if (audit.isOn()) {
+            List<String> named = objects.isEmpty() && !caller.path().isEmpty()
+                    ? List.of("path " + RequestSummary.shorten(caller.path()))
+                    : objects;
+            audit.done(new Audit.Deed(authorizer.userName(caller), caller.address(), caller.call(), named, outcome));
+        }
     }
 
     private static String outcome(@Nullable Object result, @Nullable Throwable failure) {

@@ -7,6 +7,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.AuthenticateRequest;
 import io.fairlead.kv.proto.User;
+import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.AuthLimits;
 import io.fairlead.server.auth.NoTokenException;
@@ -14,6 +15,7 @@ import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -28,7 +30,7 @@ public final class Authenticator {
     private final Tokens tokens;
     private final PasswordHasher passwords;
 
-    private record Candidate(User user, AuthState state) {}
+    private record Candidate(User user, AuthState state, boolean isApiToken) {}
 
     /** Creates an authenticator for the users in {@code replica}, which must verify the same {@code tokens}. */
     public Authenticator(Replica replica, Tokens tokens, PasswordHasher passwords) {
@@ -38,7 +40,8 @@ public final class Authenticator {
     }
 
     /**
-     * Checks a password and issues a token.
+     * Checks a password and issues a token. An API token is accepted as the password with any user name, and is returned
+     * as it is, so that it can still be revoked.
      *
      * @return a stage that fails with an {@link AuthException} if the name or password is wrong or authentication is
      *     disabled, with a {@link NoTokenException} if no password could yield a token, with a
@@ -60,10 +63,12 @@ public final class Authenticator {
                         Need.NOTHING,
                         Freshness.LINEARIZABLE,
                         Length.SHORT,
-                        store -> findUser(store.accounts(), name))
-                .thenCompose(found -> passwords
-                        .verify(hostOf(caller), caller::hasGivenUp, password, found.user.getPassword())
-                        .thenApply(matches -> issueToken(found, matches)));
+                        store -> findUser(store.accounts(), name, password))
+                .thenCompose(found -> found.isApiToken
+                        ? CompletableFuture.completedFuture(password)
+                        : passwords
+                                .verify(hostOf(caller), caller::hasGivenUp, password, found.user.getPassword())
+                                .thenApply(matches -> issueToken(found, matches)));
         return replica.written(
                 caller, AuthenticateRequest.newBuilder().setName(name).build(), token);
     }
@@ -74,16 +79,20 @@ public final class Authenticator {
     }
 
     /** Looks up the user. An unknown user still gets a password check, so timing does not reveal who exists. */
-    private static Candidate findUser(Accounts accounts, String name) {
+    private Candidate findUser(Accounts accounts, String name, String password) {
         AuthState state = accounts.state();
         if (!state.getEnabled()) {
             throw new AuthException(KvError.AUTH_NOT_ENABLED);
         }
+        User apiToken = ApiTokens.find(password, accounts);
+        if (apiToken != null && !replica.hasExpired(apiToken)) {
+            return new Candidate(apiToken, state, true);
+        }
         User user = accounts.user(name);
-        if (user != null && user.getOptions().getNoPassword()) {
+        if (user != null && user.getOptions().getNoPassword() && !Accounts.isSpecial(user)) {
             throw new NoTokenException("auth: authentication failed, password was given for no password user");
         }
-        return new Candidate(user == null ? User.getDefaultInstance() : user, state);
+        return new Candidate(user == null || Accounts.isSpecial(user) ? User.getDefaultInstance() : user, state, false);
     }
 
     private String issueToken(Candidate found, boolean passwordMatches) {

@@ -7,12 +7,15 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.watch.WatchRights;
+import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.limits.MemoryBudget;
+import java.time.Clock;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +36,11 @@ final class Authorizer {
     private final Tokens tokens;
     private final RequestLimiter limiter;
     private final MemoryBudget memory;
+    private final Clock clock;
 
     /** Uses the users and roles in {@code store}. */
-    Authorizer(KvStore store, Tokens tokens, RequestLimiter limiter, MemoryBudget memory) {
+    Authorizer(KvStore store, Tokens tokens, RequestLimiter limiter, MemoryBudget memory, Clock clock) {
+        this.clock = clock;
         this.memory = memory;
         this.store = store;
         this.limiter = limiter;
@@ -60,13 +65,21 @@ final class Authorizer {
         if (token.isEmpty()) {
             return false;
         }
-        AuthState state = store.accounts().state();
+        Accounts accounts = store.accounts();
+        if (ApiTokens.find(token, accounts) != null) {
+            return false;
+        }
+        if (ApiTokens.hasUsualForm(token)) {
+            return accounts.isEnabled(); // It may have been created a moment ago, on another member.
+        }
+        AuthState state = accounts.state();
         long revision = tokens.revision(token);
         return revision > state.getRevision() || (revision == state.getRevision() && !state.getEnabled());
     }
 
     /**
-     * Returns the caller's user name; empty if authentication is disabled or the caller has no credentials.
+     * Returns the caller's user name; empty if authentication is disabled, or if the caller has no credentials and its
+     * protocol has no anonymous role.
      *
      * @throws AuthException if the credentials are invalid
      */
@@ -75,11 +88,75 @@ final class Authorizer {
             return "";
         }
         String token = caller.token();
-        String name = token.isEmpty() ? caller.commonName() : tokens.holder(token, accounts);
+        String name = token.isEmpty() ? userWithoutToken(caller, accounts) : userOfToken(caller, token, accounts);
         if (name.length() > MAX_NAME_LENGTH) {
             throw new AuthException(KvError.PERMISSION_DENIED); // Certificates and external tokens can hold any name.
         }
         return name;
+    }
+
+    private String userWithoutToken(Caller caller, Accounts accounts) {
+        String name = caller.commonName();
+        User named = name.isEmpty() ? null : accounts.user(name);
+        if (named != null && hasExpired(named)) {
+            throw new AuthException(KvError.INVALID_AUTH_TOKEN);
+        }
+        Protocol protocol = caller.protocol();
+        if (named != null || protocol == null) {
+            return name;
+        }
+        // A certificate that names no user may be there only because the port requires one.
+        User anonymous = accounts.user(protocol.anonymousUser());
+        return anonymous != null && anonymous.getAnonymous() ? protocol.anonymousUser() : name;
+    }
+
+    private String userOfToken(Caller caller, String token, Accounts accounts) {
+        Owner owner = caller.owner();
+        Owner.Login login = owner == null ? null : owner.login;
+        if (login != null) {
+            if (!login.password().equals(passwordOf(login.user(), accounts))) {
+                throw new AuthException(KvError.INVALID_AUTH_TOKEN); // A password change invalidates the token.
+            }
+            return login.user();
+        }
+        User apiToken = ApiTokens.find(token, accounts);
+        if (apiToken != null) {
+            if (hasExpired(apiToken)) {
+                throw new AuthException(KvError.INVALID_AUTH_TOKEN);
+            }
+            return ApiTokens.userOf(apiToken);
+        }
+        String name = tokens.holder(token, accounts);
+        if (owner != null) {
+            owner.login = new Owner.Login(name, passwordOf(name, accounts));
+        }
+        return name;
+    }
+
+    /** Whether the record of an API token has expired. */
+    boolean hasExpired(User apiToken) {
+        return ApiTokens.hasExpired(apiToken.getApiToken(), clock.millis());
+    }
+
+    /** Returns a caller's owner, and verifies a login token while it is still valid. */
+    Caller ownerOf(Caller caller) {
+        if (caller == Caller.SERVER || caller instanceof Owner) {
+            return caller;
+        }
+        Owner owner =
+                new Owner(caller.token(), caller.commonName(), caller.protocol(), caller.call(), caller.address());
+        userName(owner);
+        return owner;
+    }
+
+    /** Returns a caller's current permissions; none if its credentials are missing or invalid. */
+    Rights rights(Caller caller) {
+        Accounts accounts = store.accounts();
+        if (caller == Caller.SERVER || !accounts.isEnabled()) {
+            return Rights.ALL;
+        }
+        Rights rights = accounts.rights(userName(caller));
+        return rights == null ? Rights.NONE : rights;
     }
 
     /** The caller's user name for reports; also empty if the credentials are invalid. */
@@ -138,7 +215,7 @@ final class Authorizer {
 
     /** The caller's watch permissions. The caller is authenticated once, so its watches outlive its token. */
     WatchRights watchRights(Caller caller) {
-        return caller == Caller.SERVER ? WatchRights.ALL : new CallerWatchRights(caller);
+        return caller == Caller.SERVER ? WatchRights.ALL : new CallerWatchRights(ownerOf(caller));
     }
 
     private static ByteString passwordOf(String name, Accounts accounts) {
@@ -149,17 +226,16 @@ final class Authorizer {
     private final class CallerWatchRights implements WatchRights {
         private final Caller caller;
         private final MemoryBudget.Account account = memory.open(MemoryBudget.Use.SUBSCRIPTIONS);
-        private @Nullable String user;
-        private ByteString password = ByteString.EMPTY;
+        private final @Nullable User apiToken;
 
         CallerWatchRights(Caller caller) {
             this.caller = caller;
+            this.apiToken = ApiTokens.find(caller.token(), store.accounts());
         }
 
         @Override
         public String user() {
-            String known = user;
-            return known == null ? userName(caller) : known;
+            return userName(caller);
         }
 
         @Override
@@ -170,7 +246,9 @@ final class Authorizer {
         @Override
         public long revision() {
             AuthState state = store.accounts().state();
-            return state.getRevision() << 1 | (state.getEnabled() ? 1 : 0);
+            return state.getRevision() << 2
+                    | (apiToken != null && hasExpired(apiToken) ? 2 : 0)
+                    | (state.getEnabled() ? 1 : 0);
         }
 
         @Override
@@ -199,15 +277,7 @@ final class Authorizer {
                 return Optional.empty();
             }
             try {
-                String known = user;
-                if (known == null) {
-                    known = Authorizer.this.authenticate(caller, accounts);
-                    user = known;
-                    password = passwordOf(known, accounts);
-                } else if (!caller.token().isEmpty() && !password.equals(passwordOf(known, accounts))) {
-                    return Optional.of(KvError.INVALID_AUTH_TOKEN); // A password change invalidates the token.
-                }
-                return store.refusal(known, Need.reading(range));
+                return store.refusal(authenticate(caller, accounts), Need.reading(range));
             } catch (AuthException e) {
                 return Optional.of(e.reason());
             }

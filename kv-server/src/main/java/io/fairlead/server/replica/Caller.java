@@ -54,6 +54,24 @@ public interface Caller {
         return "";
     }
 
+    /** {@return the client's protocol, whose anonymous role applies if there are no credentials; null if none does} */
+    @Internal
+    default @Nullable Protocol protocol() {
+        return Protocol.ofCall(call());
+    }
+
+    /** {@return the path of an HTTP request, without its query; else empty} The audit log names it. */
+    @Internal
+    default String path() {
+        return "";
+    }
+
+    /** {@return the owner that this caller is or wraps; null for a request} */
+    @Internal
+    default @Nullable Owner owner() {
+        return null;
+    }
+
     /** {@return the value of the W3C {@code traceparent} header; empty if there is none} */
     default String traceParent() {
         return "";

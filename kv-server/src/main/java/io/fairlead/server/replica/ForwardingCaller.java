@@ -33,6 +33,21 @@ public abstract class ForwardingCaller implements Caller {
     }
 
     @Override
+    public @Nullable Protocol protocol() {
+        return delegate.protocol();
+    }
+
+    @Override
+    public String path() {
+        return delegate.path();
+    }
+
+    @Override
+    public @Nullable Owner owner() {
+        return delegate.owner();
+    }
+
+    @Override
     public String traceParent() {
         return delegate.traceParent();
     }

@@ -1,5 +1,6 @@
 package io.fairlead.server.replica;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
@@ -9,6 +10,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.lease.TimeToLive;
 import io.fairlead.kv.proto.AlarmType;
@@ -18,10 +20,12 @@ import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.User;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.space.Quota;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.watch.WatchListener;
+import io.fairlead.kv.watch.WatchRights;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.kv.watch.WatcherStatus;
 import io.fairlead.kv.watch.Watches;
@@ -38,6 +42,7 @@ import io.fairlead.server.members.MemberChange;
 import io.fairlead.server.members.Members;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -91,6 +96,7 @@ public final class Replica implements AutoCloseable {
     private final ReadExecutor readExecutor = new ReadExecutor(READER_THREADS);
     private final AtomicLong requestIds = new AtomicLong();
     private final Refusals refusals = new Refusals();
+    private final DirectWriteChecks directWrites = new DirectWriteChecks();
     private final MemoryBudget memory = MemoryBudget.forHeap();
     private final IndexAllowance indexes =
             new IndexAllowance(Runtime.getRuntime().maxMemory());
@@ -162,7 +168,7 @@ public final class Replica implements AutoCloseable {
         this.members = members;
         this.quota = quota;
         this.limiter = new RequestLimiter(store::limits, environment.nanoTime());
-        this.authorizer = new Authorizer(store, tokens, limiter, memory);
+        this.authorizer = new Authorizer(store, tokens, limiter, memory, clock);
         this.auditRecorder = new AuditRecorder(audit, authorizer);
         this.clock = clock;
         this.maxRequestBytes = maxRequestBytes;
@@ -285,6 +291,13 @@ public final class Replica implements AutoCloseable {
             origin = authorizer.origin(caller, requestIds.incrementAndGet(), clock.millis());
         } catch (AuthException e) {
             return CompletableFuture.failedFuture(e);
+        }
+        if (!origin.user().isEmpty() && caller.protocol() == Protocol.ETCD) {
+            Rights rights = Objects.requireNonNullElse(store.accounts().rights(origin.user()), Rights.NONE);
+            Optional<String> refusal = rights.isRoot() ? Optional.empty() : directWrites.refusal(rights, request);
+            if (refusal.isPresent()) {
+                return CompletableFuture.completedFuture(KvResult.failed(KvError.PERMISSION_DENIED, refusal.get()));
+            }
         }
         PendingWrite pendingWrite = new PendingWrite(caller, request);
         var command = KvCommand.encode(kind, origin, request);
@@ -560,12 +573,23 @@ public final class Replica implements AutoCloseable {
      */
     @Internal
     public CompletionStage<?> authenticate(Caller caller) {
-        if (authorizer.canSkipChecks(caller) || authorizer.allows(caller, Need.USER)) {
+        return require(caller, Need.USER);
+    }
+
+    /**
+     * Checks a permission before a request is parsed or executed. Only a rejection is audited, and no rate limit
+     * applies, because the request itself follows.
+     *
+     * @return a stage that fails with an {@link AuthException} if the caller lacks the permission
+     */
+    @Internal
+    public CompletionStage<?> require(Caller caller, Need need) {
+        if (authorizer.canSkipChecks(caller) || authorizer.allows(caller, need)) {
             return CompletableFuture.completedFuture(null);
         }
-        return readAuthorized(caller, Need.USER, Freshness.LOCAL, Length.SHORT, any -> true)
-                .exceptionallyCompose(
-                        failure -> auditRecorder.recordRead(caller, null, CompletableFuture.failedFuture(failure)));
+        return readAuthorized(caller, need, Freshness.LOCAL, Length.SHORT, any -> true)
+                .exceptionallyCompose(failure ->
+                        auditRecorder.recordRead(caller, need.request(), CompletableFuture.failedFuture(failure)));
     }
 
     /** Authorizes and runs an action that is not authorized through the log. */
@@ -686,6 +710,52 @@ public final class Replica implements AutoCloseable {
      */
     public boolean allows(Caller caller, Need need) {
         return authorizer.allows(caller, need);
+    }
+
+    /**
+     * Returns a caller's current permissions on this member, for filtering a result. A caller without valid credentials
+     * has none. Nothing is rate-limited or audited, so a request must first {@link #read} with {@link Need#listing}.
+     */
+    @Internal
+    public Rights rights(Caller caller) {
+        return authorizer.rights(caller);
+    }
+
+    /** Returns the {@link Owner} of a request, for what outlives the request. The server is its own owner. */
+    @Internal
+    public Caller ownerOf(Caller caller) {
+        return authorizer.ownerOf(caller);
+    }
+
+    /**
+     * Counts a watch, subscription or blocking query against the {@code watches} limits of its user and key prefix. A
+     * stream that a client has opened with {@link #watch} is counted already.
+     *
+     * @return the action that ends the count; to be run exactly once
+     * @throws ReplicaException if a limit is reached
+     */
+    @Internal
+    public Runnable countWatch(Caller caller, KeyRange range) {
+        if (caller == Caller.SERVER || limiter.hasNoLimits()) {
+            return () -> {};
+        }
+        WatchRights.Place place = limiter.reserveWatcher(authorizer.userName(caller), range);
+        if (!place.refusal().isEmpty()) {
+            auditRecorder.record(caller, RequestSummary.of(range), place.refusal());
+            throw refusals.record(new ReplicaException(ReplicaException.Reason.LIMITED, true, place.refusal()));
+        }
+        return place.leave();
+    }
+
+    /** Has every put below a prefix checked that a client makes through the etcd API. */
+    @Internal
+    public void checkDirectWrites(String prefix, DirectWriteCheck check) {
+        directWrites.add(ByteString.copyFromUtf8(prefix), check);
+    }
+
+    /** Whether the record of an API token has expired. */
+    boolean hasExpired(User apiToken) {
+        return authorizer.hasExpired(apiToken);
     }
 
     /** The caller's user name; empty if authentication is disabled or the credentials are missing or invalid. */

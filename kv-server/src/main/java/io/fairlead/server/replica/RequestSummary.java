@@ -6,6 +6,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.AuthenticateRequest;
+import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
@@ -15,8 +16,10 @@ import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.SetGrant;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.proto.User;
 import io.fairlead.kv.tree.TreeWrites;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +91,8 @@ final class RequestSummary {
             add("user " + authenticate.getName());
         } else if (request instanceof ChangeAuthRequest change) {
             addAccount(change);
+        } else if (request instanceof ChangeAccessRequest change) {
+            addAccess(change);
         }
     }
 
@@ -99,6 +104,23 @@ final class RequestSummary {
             case REQUEST_TXN -> add(operation.getRequestTxn());
             case REQUEST_NOT_SET -> {
                 // Nothing is done.
+            }
+        }
+    }
+
+    private void addAccess(ChangeAccessRequest change) {
+        if (change.hasSetGrant()) {
+            SetGrant grant = change.getSetGrant();
+            add("role " + grant.getRole());
+            add((grant.getPermissionsCount() == 0
+                            ? "revoke"
+                            : grant.getPermissions(0).getPermType()) + " " + grant.getGrant());
+        } else {
+            User user = change.getPutUser();
+            add("user " + user.getName().toStringUtf8());
+            user.getRolesList().forEach(role -> add("role " + role));
+            if (!user.getApiToken().getUser().isEmpty()) {
+                add("user " + user.getApiToken().getUser());
             }
         }
     }

@@ -8,6 +8,7 @@ import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.ResponseBuffer;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.LongMessage;
 import io.fairlead.server.rpc.Reply;
@@ -48,7 +49,7 @@ final class GrpcWebCall implements Reply {
         ClientMemory memory = dispatcher.memory();
         this.reader = new HttpBodyReader(request, context, memory.requests(), isText ? maxBytes / 3 * 4 + 4 : maxBytes);
         this.writer = new HttpResponseWriter(request, context, memory);
-        this.caller = new HttpCaller(method(), request, writer.unread(), keptBytes -> {});
+        this.caller = new HttpCaller(method(), Protocol.ofCall(method()), request, writer.unread(), keptBytes -> {});
         String token = request.getHeader("token");
         if (token != null) {
             caller.setToken(Caller.tokenIn(token));

@@ -2,6 +2,7 @@ package io.fairlead.server.transport;
 
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Protocol;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.function.LongConsumer;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The {@link Caller} of one HTTP request. <b>Threads:</b> any. */
 final class HttpCaller implements Caller {
     private final String call;
+    private final @Nullable Protocol protocol;
+    private final String path;
     private final String address;
     private final String commonName;
     private final String traceParent;
@@ -21,11 +24,18 @@ final class HttpCaller implements Caller {
     private volatile boolean hasWritten;
     private @Nullable Runnable onCancelled;
 
-    /** {@code call} is the requested route; {@code onWait} implements {@link #reserveForWait}. */
-    HttpCaller(String call, HttpServerRequest request, UnreadResponses.Client unread, LongConsumer onWait) {
+    /** {@code call} is the requested route or method; {@code onWait} implements {@link #reserveForWait}. */
+    HttpCaller(
+            String call,
+            @Nullable Protocol protocol,
+            HttpServerRequest request,
+            UnreadResponses.Client unread,
+            LongConsumer onWait) {
         this.unread = unread;
         this.onWait = onWait;
         this.call = call;
+        this.protocol = protocol;
+        this.path = String.valueOf(request.path());
         this.address = String.valueOf(request.remoteAddress());
         String parent = request.getHeader("traceparent");
         this.traceParent = parent == null ? "" : parent;
@@ -136,6 +146,16 @@ final class HttpCaller implements Caller {
     @Override
     public String call() {
         return call;
+    }
+
+    @Override
+    public @Nullable Protocol protocol() {
+        return protocol;
+    }
+
+    @Override
+    public String path() {
+        return path;
     }
 
     @Override

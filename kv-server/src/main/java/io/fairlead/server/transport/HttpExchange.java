@@ -70,6 +70,7 @@ final class HttpExchange {
         this.waitAccount = memory.budget().open(MemoryBudget.Use.SUBSCRIPTIONS);
         this.caller = new HttpCaller(
                 match.route().method() + " " + match.route().template(),
+                match.route().protocol(),
                 request,
                 writer.unread(),
                 this::reserveForWait);

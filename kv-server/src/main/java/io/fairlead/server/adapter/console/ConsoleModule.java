@@ -6,6 +6,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
+import io.fairlead.server.replica.Protocol;
 import java.util.List;
 
 /** The web console, on the client ports or on a port of its own. */
@@ -29,6 +30,11 @@ public final class ConsoleModule implements AdapterModule {
     /** Reads the options for {@code ClientRules}. */
     public static int port(OptionValues values) {
         return (int) values.number(PORT);
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.HTTP;
     }
 
     @Override

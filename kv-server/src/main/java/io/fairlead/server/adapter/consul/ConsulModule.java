@@ -7,6 +7,7 @@ import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.replica.Protocol;
 import java.util.List;
 
 /** Consul's HTTP API. */
@@ -42,6 +43,11 @@ public final class ConsulModule implements AdapterModule {
     /** Reads the options for {@code ClientRules}. */
     public static ConsulRules rules(OptionValues values) {
         return new ConsulRules((int) values.number(PORT), values.text(KEY_PREFIX));
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.CONSUL;
     }
 
     @Override

@@ -197,7 +197,13 @@ final class AuthService {
                 "RoleGrantPermission",
                 AuthRoleGrantPermissionRequest.getDefaultInstance(),
                 AuthRoleGrantPermissionResponse.getDefaultInstance(),
-                request -> ChangeAuthRequest.newBuilder().setGrantPermission(request));
+                request -> ChangeAuthRequest.newBuilder()
+                        .setGrantPermission(
+                                request.hasPerm()
+                                        ? request.toBuilder()
+                                                .setPerm(withoutGrant(request.getPerm()))
+                                                .build()
+                                        : request));
         addChangeMethod(
                 rpcs,
                 "RoleRevokePermission",
@@ -268,8 +274,15 @@ final class AuthService {
         }
         return AuthRoleGetResponse.newBuilder()
                 .setHeader(responder.header())
-                .addAllPerm(role.getKeyPermissionList())
+                .addAllPerm(role.getKeyPermissionList().stream()
+                        .map(AuthService::withoutGrant)
+                        .toList())
                 .build();
+    }
+
+    /** The name of a grant is not a part of etcd's API. */
+    private static Permission withoutGrant(Permission permission) {
+        return permission.toBuilder().clearGrant().build();
     }
 
     private AuthRoleListResponse roles(Accounts accounts) {

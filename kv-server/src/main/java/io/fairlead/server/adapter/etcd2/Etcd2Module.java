@@ -6,6 +6,7 @@ import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.replica.Protocol;
 import java.util.List;
 
 /** The keys API of etcd 2, if it is enabled. */
@@ -29,6 +30,11 @@ public final class Etcd2Module implements AdapterModule {
     /** Reads the options for {@code ClientRules}. */
     public static boolean isEnabled(OptionValues values) {
         return values.isOn(ENABLED);
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.ETCD_V2;
     }
 
     @Override

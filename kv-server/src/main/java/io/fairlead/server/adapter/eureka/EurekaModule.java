@@ -7,6 +7,7 @@ import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.eureka.EurekaRules;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.replica.Protocol;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -73,6 +74,11 @@ public final class EurekaModule implements AdapterModule {
         } catch (URISyntaxException e) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.EUREKA;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.nacos.NacosRules;
+import io.fairlead.server.replica.Protocol;
 import java.util.List;
 
 /** Nacos' naming and configuration APIs, over gRPC and HTTP. */
@@ -42,6 +43,11 @@ public final class NacosModule implements AdapterModule {
     public List<Integer> clientPorts(OptionValues values) {
         int port = rules(values).port();
         return port == 0 ? List.of() : List.of(port, port + NacosRules.GRPC_OFFSET);
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.NACOS;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.service.release.ReleaseService;
 import java.util.List;
 
@@ -12,6 +13,11 @@ public final class RestModule implements AdapterModule {
     @Override
     public List<LimitGroup> limits() {
         return List.of(RestLimits.GROUP);
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.HTTP;
     }
 
     @Override
@@ -31,6 +37,11 @@ public final class RestModule implements AdapterModule {
                 context.peers(),
                 context.stats(),
                 context.configCenter().versionTracker());
+        new AccessRoutes(
+                        context.replica(),
+                        context.clock(),
+                        context.config().clients().consul().keyPrefix())
+                .addTo(routes);
         OpenApiRoutes.addTo(routes);
     }
 }

@@ -3,10 +3,17 @@ package io.fairlead.server.adapter.spi;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.replica.Protocol;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Connects a protocol adapter to the server. There is one instance per process, so it has no state. */
 public interface AdapterModule {
+    /** The protocol whose anonymous role applies to the adapter's HTTP routes; null if none does. */
+    default @Nullable Protocol protocol() {
+        return null;
+    }
+
     /** The adapter's options. They become flags, environment variables, file entries and lines of {@code --help}. */
     default List<Option> options() {
         return List.of();

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.springconfig;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.replica.Protocol;
 import java.util.List;
 
 /** The API of Spring Cloud Config. */
@@ -10,6 +11,11 @@ public final class SpringConfigModule implements AdapterModule {
     @Override
     public List<LimitGroup> limits() {
         return List.of(SpringLimits.GROUP);
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.SPRING_CONFIG;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.transport.SocketServer;
 import io.fairlead.server.zookeeper.ZooKeeperRules;
 import java.util.List;
@@ -52,6 +53,11 @@ public final class ZooKeeperModule implements AdapterModule {
     public static ZooKeeperRules rules(OptionValues values) {
         return new ZooKeeperRules(
                 (int) values.number(PORT), values.text(SERVICES_PATH).replaceFirst("/$", ""));
+    }
+
+    @Override
+    public Protocol protocol() {
+        return Protocol.HTTP; // The znode routes belong to the native API.
     }
 
     @Override

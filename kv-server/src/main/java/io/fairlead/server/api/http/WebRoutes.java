@@ -1,5 +1,6 @@
 package io.fairlead.server.api.http;
 
+import io.fairlead.server.replica.Protocol;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP routing table. The raw path is matched segment by segment and decoded afterwards, so a service name that
@@ -24,6 +26,7 @@ public final class WebRoutes {
     private final Map<Integer, List<SegmentRoute>> bySegmentCount;
     private final List<WildcardRoute> wildcardRoutes;
     private final RoutePolicy policy;
+    private final @Nullable Protocol protocol;
 
     private record SegmentRoute(Route route, List<String> parts) {}
 
@@ -45,8 +48,14 @@ public final class WebRoutes {
      * @param template the path, in which {@code {name}} matches any non-empty segment
      * @param handler handles the matching requests
      * @param policy how requests are admitted
+     * @param protocol the protocol whose anonymous role applies; null if none does
      */
-    public record Route(String method, String template, WebHandler handler, RoutePolicy policy) {}
+    public record Route(
+            String method,
+            String template,
+            WebHandler handler,
+            RoutePolicy policy,
+            @Nullable Protocol protocol) {}
 
     /**
      * The route that matches a request.
@@ -58,14 +67,16 @@ public final class WebRoutes {
 
     /** Creates an empty table. */
     public WebRoutes() {
-        this(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), RoutePolicy.DEFAULT);
+        this(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), RoutePolicy.DEFAULT, null);
     }
 
     private WebRoutes(
             List<Route> routes,
             Map<Integer, List<SegmentRoute>> bySegmentCount,
             List<WildcardRoute> wildcardRoutes,
-            RoutePolicy policy) {
+            RoutePolicy policy,
+            @Nullable Protocol protocol) {
+        this.protocol = protocol;
         this.routes = routes;
         this.bySegmentCount = bySegmentCount;
         this.wildcardRoutes = wildcardRoutes;
@@ -74,7 +85,12 @@ public final class WebRoutes {
 
     /** Returns a view of this table that adds routes with another policy. */
     public WebRoutes with(RoutePolicy newPolicy) {
-        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, newPolicy);
+        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, newPolicy, protocol);
+    }
+
+    /** Returns a view of this table that adds the routes of a protocol. */
+    public WebRoutes of(@Nullable Protocol newProtocol) {
+        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, policy, newProtocol);
     }
 
     /** Returns a view of this table that adds routes which need no credentials. */
@@ -84,7 +100,7 @@ public final class WebRoutes {
 
     /** Adds a route. The first matching route wins, except that wildcard routes are tried last. */
     public WebRoutes add(String method, String template, WebHandler handler) {
-        Route route = new Route(method, template, handler, policy);
+        Route route = new Route(method, template, handler, policy, protocol);
         routes.add(route);
         List<String> parts = split(template);
         String last = parts.get(parts.size() - 1);

@@ -3,9 +3,11 @@ package io.fairlead.server.service.configcenter;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.RangeRequest;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The key layout of the config center:
@@ -102,6 +104,24 @@ final class ConfigKeys {
                         prefix.substring(ROOT.size(), prefix.size() - 1).toStringUtf8()))
                 .filter(name -> !name.isEmpty() && name.length() <= ConfigLimits.NAME.max())
                 .filter(name -> namespacePrefix(name).equals(prefix));
+    }
+
+    /** See {@link DocumentScope#withHistory}. */
+    static List<KeyRange> documentsAndHistories(List<String> names, boolean isPrefix) {
+        String end = isPrefix ? "" : "/";
+        if (names.size() == 1) {
+            return List.of(KeyRange.ofPrefix(
+                    ROOT.concat(utf8(escape(names.get(0)) + end)).toByteArray()));
+        }
+        ByteString namespace = namespacePrefix(names.get(0));
+        String path = names.stream().skip(1).map(ConfigKeys::escape).collect(Collectors.joining("/"));
+        return List.of(
+                names.size() == 3 && !isPrefix
+                        ? KeyRange.of(namespace.concat(utf8("doc/" + path)).toByteArray())
+                        : KeyRange.ofPrefix(
+                                namespace.concat(utf8("doc/" + path + end)).toByteArray()),
+                KeyRange.ofPrefix(
+                        namespace.concat(utf8("history/" + path + end)).toByteArray()));
     }
 
     /** The smallest key that sorts after a key. */

@@ -1,6 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KeyRange;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,16 @@ public record DocumentScope(String namespace, Optional<String> group, Optional<S
     /** One document. */
     public static DocumentScope of(DocumentId id) {
         return new DocumentScope(id.namespace(), Optional.of(id.group()), Optional.of(id.name()));
+    }
+
+    /**
+     * Returns the keys of the documents and histories below a namespace, group and name, of which the later ones may be
+     * left out.
+     *
+     * @param isPrefix whether the last name is only the beginning of a name
+     */
+    public static List<KeyRange> withHistory(List<String> names, boolean isPrefix) {
+        return ConfigKeys.documentsAndHistories(names, isPrefix);
     }
 
     /** {@return the key range of these documents, for watches and permission checks} */

@@ -3,7 +3,9 @@ package io.fairlead.server.service.registry;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,6 +129,17 @@ public record InstanceKey(String namespace, String group, String service, String
     /** All keys of instances of a service. */
     public static KeyRange ofService(String namespace, String group, String service) {
         return range(prefix(namespace, group, service.toLowerCase(Locale.ROOT)));
+    }
+
+    /**
+     * All keys of instances below a namespace, group and service, of which the later ones may be left out.
+     *
+     * @param isPrefix whether the last name is only the beginning of a name
+     */
+    public static KeyRange below(List<String> names, boolean isPrefix) {
+        return range(names.stream()
+                .map(InstanceKey::escape)
+                .collect(Collectors.joining("/", KEY_PREFIX, isPrefix ? "" : "/")));
     }
 
     private static String prefix(String namespace, String group, String service) {

@@ -1,0 +1,272 @@
+package io.fairlead.server.adapter.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.Permission;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebHandler;
+import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.auth.ApiTokens;
+import io.fairlead.server.common.Durations;
+import io.fairlead.server.common.Failures;
+import io.fairlead.server.replica.Protocol;
+import io.fairlead.server.replica.RefusedException;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.access.AnonymousRoles;
+import io.fairlead.server.service.access.ApiTokenStore;
+import io.fairlead.server.service.access.ApiTokenStore.Token;
+import io.fairlead.server.service.access.Grants;
+import io.fairlead.server.service.access.Grants.Grant;
+import io.fairlead.server.service.access.Resource;
+import io.fairlead.server.service.access.ResourceType;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The routes below {@code /auth/v1}: grants by resource, API tokens and anonymous roles. */
+final class AccessRoutes {
+    private static final String ROOT = "/auth/v1";
+    private static final List<String> RESOURCE_FIELDS = List.of("type", "namespace", "group", "name");
+    private static final List<String> GRANT_FIELDS = List.of("type", "namespace", "group", "name", "access");
+    private static final List<String> TOKEN_FIELDS = List.of("name", "user", "role", "ttl", "token");
+    private static final Duration MAX_TTL = Duration.ofDays(100 * 365);
+
+    private final Replica replica;
+    private final Clock clock;
+    private final RequestBodies bodies;
+    private final Grants grants;
+    private final ApiTokenStore tokens;
+    private final AnonymousRoles anonymous;
+
+    AccessRoutes(Replica replica, Clock clock, String consulKeyPrefix) {
+        this.replica = replica;
+        this.clock = clock;
+        this.bodies = new RequestBodies(replica);
+        this.grants = new Grants(replica, consulKeyPrefix);
+        this.tokens = new ApiTokenStore(replica);
+        this.anonymous = new AnonymousRoles(replica);
+    }
+
+    void addTo(WebRoutes routes) {
+        routes.add("GET", ROOT + "/roles/{role}/grants", request -> explained(listGrants(request), ""))
+                .add("POST", ROOT + "/roles/{role}/grants", forRoot(this::grant))
+                .add("DELETE", ROOT + "/roles/{role}/grants", forRoot(this::revokeGrant))
+                .add("GET", ROOT + "/tokens", this::listTokens)
+                .add("POST", ROOT + "/tokens", forRoot(this::createToken))
+                .add("DELETE", ROOT + "/tokens/{name}", forRoot(this::revokeToken))
+                .add("GET", ROOT + "/anonymous", this::listAnonymous)
+                .add("PUT", ROOT + "/anonymous/{protocol}", forRoot(this::setAnonymous))
+                .add("DELETE", ROOT + "/anonymous/{protocol}", forRoot(this::removeAnonymous));
+    }
+
+    /** The store checks the permission again; this check comes before the request is parsed. */
+    private WebHandler forRoot(WebHandler handler) {
+        return request -> replica.require(request.caller(), Need.ROOT).thenCompose(allowed -> handler.handle(request));
+    }
+
+    private CompletionStage<WebResponse> listGrants(WebRequest request) {
+        String role = request.parameter("role");
+        return grants.list(request.caller(), role)
+                .thenApply(found -> new JsonLists(RegistryJson.object().put("role", role))
+                        .add("grants", found::grants, AccessRoutes::json)
+                        .add("keyPermissions", found::keyPermissions, AccessRoutes::json)
+                        .toResponse());
+    }
+
+    private CompletionStage<WebResponse> grant(WebRequest request) {
+        return bodies.parse(request, body -> {
+            RegistryJson.rejectUnknownFields(body, GRANT_FIELDS);
+            Grant grant = new Grant(resource(name -> text(body, name)), mayWrite(text(body, "access")));
+            return explained(
+                    RegistryRoutes.validated(() -> grants.grant(request.caller(), request.parameter("role"), grant))
+                            .thenApply(done -> respond(200, json(grant))),
+                    "");
+        });
+    }
+
+    private CompletionStage<WebResponse> revokeGrant(WebRequest request) {
+        for (Map.Entry<String, String> parameter : request.query().all()) {
+            String name = parameter.getKey();
+            if (!RESOURCE_FIELDS.contains(name)) {
+                throw new WebException(
+                        400, "unknown parameter '" + RegistryJson.excerpt(name) + "'; expected " + RESOURCE_FIELDS);
+            }
+        }
+        Resource resource = resource(request.query()::get);
+        return explained(noContent(grants.revoke(request.caller(), request.parameter("role"), resource)), "");
+    }
+
+    private static Resource resource(Function<String, @Nullable String> field) {
+        return RegistryRoutes.validated(
+                () -> Resource.of(ResourceType.labeled(String.valueOf(field.apply("type"))), field));
+    }
+
+    private static boolean mayWrite(@Nullable String access) {
+        return switch (String.valueOf(access).toLowerCase(Locale.ROOT)) {
+            case "read" -> false;
+            case "write", "readwrite" -> true;
+            default -> throw new WebException(400, "'access' must be read or write");
+        };
+    }
+
+    private static JsonNode json(Grant grant) {
+        Resource resource = grant.resource();
+        ObjectNode json = RegistryJson.object().put("type", resource.type().label());
+        for (int i = 0; i < resource.names().size(); i++) {
+            json.put(resource.type().fields().get(i), resource.names().get(i));
+        }
+        return json.put("access", grant.mayWrite() ? "write" : "read");
+    }
+
+    private static JsonNode json(Permission permission) {
+        return RegistryJson.object()
+                .put("key", permission.getKey().toStringUtf8())
+                .put("rangeEnd", permission.getRangeEnd().toStringUtf8())
+                .put("access", permission.getPermType().name().toLowerCase(Locale.ROOT));
+    }
+
+    private CompletionStage<WebResponse> listTokens(WebRequest request) {
+        return tokens.list(request.caller())
+                .thenApply(all -> new JsonLists(RegistryJson.object())
+                        .add("tokens", () -> all, this::json)
+                        .toResponse());
+    }
+
+    private CompletionStage<WebResponse> createToken(WebRequest request) {
+        return bodies.parse(request, body -> {
+            RegistryJson.rejectUnknownFields(body, TOKEN_FIELDS);
+            Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+            String ttl = text(body, "ttl");
+            Token token = new Token(
+                    textOrEmpty(body, "name"),
+                    textOrEmpty(body, "user"),
+                    textOrEmpty(body, "role"),
+                    now,
+                    ttl == null ? null : now.plus(parseTtl(ttl)));
+            String imported = text(body, "token");
+            String value = imported == null ? ApiTokens.generate() : imported;
+            return explained(
+                    RegistryRoutes.validated(() -> tokens.create(request.caller(), token, value))
+                            .thenApply(done -> respond(
+                                            201, imported == null ? json(token).put("token", value) : json(token))
+                                    .withHeader("cache-control", "no-store")),
+                    "the user does not exist");
+        });
+    }
+
+    private static Duration parseTtl(String text) {
+        return Durations.parse(text)
+                .filter(ttl -> ttl.toSeconds() > 0 && ttl.compareTo(MAX_TTL) <= 0)
+                .orElseThrow(
+                        () -> new WebException(400, "'ttl' must be a duration from 1s to 100 years, such as 720h"));
+    }
+
+    private CompletionStage<WebResponse> revokeToken(WebRequest request) {
+        return explained(
+                noContent(tokens.revoke(request.caller(), request.parameter("name"))), "no token has this name");
+    }
+
+    private ObjectNode json(Token token) {
+        Instant expires = token.expires();
+        ObjectNode json = RegistryJson.object()
+                .put("name", token.name())
+                .put(token.role().isEmpty() ? "user" : "role", token.role().isEmpty() ? token.user() : token.role())
+                .put("created", token.created().toString());
+        return expires == null
+                ? json
+                : json.put("expires", expires.toString()).put("expired", !expires.isAfter(clock.instant()));
+    }
+
+    private CompletionStage<WebResponse> listAnonymous(WebRequest request) {
+        return anonymous.list(request.caller()).thenApply(roles -> {
+            ObjectNode json = RegistryJson.object();
+            ObjectNode byProtocol = json.putObject("roles");
+            roles.forEach((protocol, role) -> byProtocol.put(protocol.label(), role));
+            return respond(200, json);
+        });
+    }
+
+    private CompletionStage<WebResponse> setAnonymous(WebRequest request) {
+        Protocol protocol = protocol(request);
+        return bodies.parse(request, body -> {
+            RegistryJson.rejectUnknownFields(body, List.of("role"));
+            String role = textOrEmpty(body, "role");
+            if (role.isEmpty()) {
+                throw new WebException(400, "'role' is missing");
+            }
+            return explained(noContent(anonymous.set(request.caller(), protocol, role)), "");
+        });
+    }
+
+    private CompletionStage<WebResponse> removeAnonymous(WebRequest request) {
+        return explained(
+                noContent(anonymous.remove(request.caller(), protocol(request))),
+                "this protocol has no anonymous role");
+    }
+
+    private static Protocol protocol(WebRequest request) {
+        return Protocol.labeled(request.parameter("protocol"))
+                .orElseThrow(() -> new WebException(
+                        400,
+                        "the protocol must be one of "
+                                + Arrays.stream(Protocol.values())
+                                        .map(Protocol::label)
+                                        .collect(Collectors.joining(", "))));
+    }
+
+    private static @Nullable String text(ObjectNode body, String name) {
+        JsonNode value = body.path(name);
+        if (value.isMissingNode() || value.isNull()) {
+            return null;
+        }
+        if (!value.isTextual()) {
+            throw new WebException(400, "'" + name + "' must be a string");
+        }
+        return value.textValue();
+    }
+
+    private static String textOrEmpty(ObjectNode body, String name) {
+        String text = text(body, name);
+        return text == null ? "" : text;
+    }
+
+    private static WebResponse respond(int status, JsonNode json) {
+        return WebResponse.json(status, RegistryJson.text(json));
+    }
+
+    private static CompletionStage<WebResponse> noContent(CompletionStage<?> change) {
+        return change.thenApply(done -> WebResponse.empty(204));
+    }
+
+    /** Replaces the store's errors, which speak of users and permissions, with ones in the terms of this API. */
+    private static CompletionStage<WebResponse> explained(CompletionStage<WebResponse> stage, String ifUserNotFound) {
+        return stage.exceptionallyCompose(failure -> {
+            if (!(Failures.unwrap(failure) instanceof RefusedException refused)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return CompletableFuture.failedFuture(
+                    switch (refused.reason()) {
+                        case ROLE_NOT_FOUND ->
+                            new WebException(404, "the role does not exist; create it with kvctl role add");
+                        case PERMISSION_NOT_GRANTED ->
+                            new WebException(404, "the role has no grant of exactly this resource");
+                        case USER_NOT_FOUND -> new WebException(404, ifUserNotFound);
+                        case USER_EXISTS -> new WebException(409, "a token or user with this name already exists");
+                        default -> refused;
+                    });
+        });
+    }
+}

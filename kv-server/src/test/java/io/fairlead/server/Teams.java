@@ -1,0 +1,104 @@
+package io.fairlead.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.api.http.BasicAuthenticator;
+import io.fairlead.server.common.Json;
+
+/**
+ * Sets up users, grants, API tokens and anonymous roles as an operator does. Each user has a role of the same name, and
+ * its name as the password.
+ */
+public final class Teams {
+    private final HttpTester http;
+    private final String[] root;
+
+    private Teams(HttpTester http, String[] root) {
+        this.http = http;
+        this.root = root;
+    }
+
+    /** Creates the user root and enables authentication. */
+    public static Teams enable(HttpTester http) {
+        Teams open = new Teams(http, new String[0]).user("root");
+        // Grants need a feature level that a new cluster reaches shortly after its start.
+        AdapterSupport.eventually(() -> open.token("root", "root"));
+        String[] root = bearer(open.token("operator", "root"));
+        open.call("DELETE", "/auth/v1/tokens/root", "");
+        open.call("POST", "/v3/auth/enable", "{}");
+        return new Teams(http, root);
+    }
+
+    /** The header of a user's password. */
+    public static String[] as(String user) {
+        return new String[] {"Authorization", BasicAuthenticator.basicHeader(user + ":" + user)};
+    }
+
+    /** The header of a token. */
+    public static String[] bearer(String token) {
+        return new String[] {"Authorization", "Bearer " + token};
+    }
+
+    /** The header of an API token with the root role. */
+    public String[] root() {
+        return root.clone();
+    }
+
+    /** Adds a user and its role. Each grant is written as for {@link #grant}. */
+    public Teams user(String name, String... grants) {
+        call("POST", "/v3/auth/user/add", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(name, name));
+        role(name, grants);
+        call("POST", "/v3/auth/user/grant", "{\"user\":\"%s\",\"role\":\"%s\"}".formatted(name, name));
+        return this;
+    }
+
+    /** Adds a role. Each grant is written as for {@link #grant}. */
+    public Teams role(String name, String... grants) {
+        call("POST", "/v3/auth/role/add", "{\"name\":\"%s\"}".formatted(name));
+        for (String grant : grants) {
+            grant(name, grant);
+        }
+        return this;
+    }
+
+    /** Adds a grant of the form {@code ACCESS TYPE NAME [NAMESPACE [GROUP]]}, such as {@code write service a-* prod}. */
+    public Teams grant(String role, String grant) {
+        String[] fields = {"access", "type", "name", "namespace", "group"};
+        String[] words = grant.split(" ", -1);
+        var body = Json.MAPPER.createObjectNode();
+        for (int i = 0; i < words.length; i++) {
+            body.put(fields[i], words[i]);
+        }
+        call("POST", "/auth/v1/roles/" + role + "/grants", body.toString());
+        return this;
+    }
+
+    /** Creates an API token that acts as a user, and returns its value. */
+    public String token(String name, String user) {
+        return call("POST", "/auth/v1/tokens", "{\"name\":\"%s\",\"user\":\"%s\"}".formatted(name, user))
+                .json()
+                .get("token")
+                .asText();
+    }
+
+    /** Gives a role to the callers of a protocol that have no credentials. */
+    public Teams anonymous(String protocol, String role) {
+        call("PUT", "/auth/v1/anonymous/" + protocol, "{\"role\":\"%s\"}".formatted(role));
+        return this;
+    }
+
+    /** Deletes a user, but not its role. */
+    public void deleteUser(String name) {
+        call("POST", "/v3/auth/user/delete", "{\"name\":\"%s\"}".formatted(name));
+    }
+
+    /** Sends a request as root, and asserts that it succeeds. */
+    public Answer call(String method, String path, String body) {
+        Answer answer = http.send(method, path, body, root);
+        assertThat(answer.status())
+                .as(method + " " + path + ": " + answer.body())
+                .isBetween(200, 204);
+        return answer;
+    }
+}
