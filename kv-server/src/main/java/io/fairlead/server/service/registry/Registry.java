@@ -325,7 +325,20 @@ public final class Registry {
      * @param freshness with {@link Freshness#LOCAL} the result may be slightly stale, and no leader is needed
      */
     public CompletionStage<RegistrySnapshot> snapshot(Caller caller, KeyRange range, Freshness freshness) {
-        return replica.read(caller, Need.reading(range), freshness, Length.SHORT, store -> store.currentRevision())
+        return snapshot(caller, Need.reading(range), freshness);
+    }
+
+    /**
+     * Like {@link #snapshot}, for lists and searches: the caller gets the instances of the range that it may read, and
+     * possibly some outside the range. A caller that may read the whole range gets the shared snapshot.
+     */
+    public CompletionStage<RegistrySnapshot> list(Caller caller, KeyRange range, Freshness freshness) {
+        return snapshot(caller, Need.listing(range), freshness)
+                .thenApply(all -> all.readableBy(replica.rights(caller), range));
+    }
+
+    private CompletionStage<RegistrySnapshot> snapshot(Caller caller, Need need, Freshness freshness) {
+        return replica.read(caller, need, freshness, Length.SHORT, store -> store.currentRevision())
                 .thenCompose(revision -> freshness == Freshness.LOCAL
                         ? localSnapshot()
                         : localSnapshot().thenCompose(any -> cache.awaitRevision(revision)));

@@ -1,6 +1,8 @@
 package io.fairlead.server.service.registry;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.RestoredRevisions;
+import io.fairlead.kv.auth.Rights;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -85,6 +87,39 @@ public final class RegistrySnapshot {
     /** All instances, in no order. */
     public Stream<RegisteredInstance> instances() {
         return unsortedServices().flatMap(service -> service.instances().stream());
+    }
+
+    /** The instances of a range that a user may read. This snapshot itself if the user may read the whole range. */
+    public RegistrySnapshot readableBy(Rights rights, KeyRange range) {
+        if (rights.mayRead(range)) {
+            return this;
+        }
+        List<Map<ServiceKey, Service>> filtered = new ArrayList<>(SHARDS);
+        for (Map<ServiceKey, Service> shard : shards) {
+            Map<ServiceKey, Service> kept = new HashMap<>();
+            shard.forEach((key, service) -> {
+                KeyRange keys = InstanceKey.ofService(key.namespace(), key.group(), key.service());
+                if (keys.meets(range) && rights.mayReadAny(keys)) {
+                    Service part = rights.mayRead(keys) ? service : readablePart(service, rights);
+                    if (!part.instances().isEmpty()) {
+                        kept.put(key, part);
+                    }
+                }
+            });
+            filtered.add(kept);
+        }
+        return new RegistrySnapshot(revision, filtered, heapBytes);
+    }
+
+    /** A permission on a key prefix can cover some instances of a service. */
+    private static Service readablePart(Service service, Rights rights) {
+        SortedMap<String, @Nullable RegisteredInstance> hidden = new TreeMap<>();
+        for (RegisteredInstance one : service.instances()) {
+            if (!rights.mayRead(KeyRange.of(one.instance().key().storeKeyBytes()))) {
+                hidden.put(one.instance().id(), null);
+            }
+        }
+        return service.with(hidden);
     }
 
     /** Builds the next snapshot from an existing one, sharing the unmodified services. <b>Threads:</b> one. */
