@@ -44,7 +44,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** HTTP routes for znodes, with the paths and parameters of ZooKeeper's REST gateway. <b>Threads:</b> any. */
 record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
@@ -185,20 +184,17 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
                         .thenComposeAsync(any -> createWithParents(request, path, createOp), loop));
     }
 
-    /** The result is empty if a parent was deleted since it was seen. */
+    /** The result is empty if a parent was created or deleted since the tree was read. */
     private CompletionStage<Optional<WebResponse>> createWithParents(WebRequest request, String path, TreeOp createOp) {
-        Stream<TreeOp> parents = TreeOps.ancestors(path).stream()
+        TreeWrite.Builder all = TreeWrite.newBuilder();
+        TreeOps.ancestors(path).stream()
                 .filter(ancestor -> treeCache.tree().find(ancestor) == null)
-                .map(ancestor -> TreeOps.create(ancestor, TreePaths.UNWRITTEN.toBuilder()));
-        return execute(request, Stream.concat(parents, Stream.of(createOp))).thenApply(results -> {
-            Optional<Reason> firstError = results.stream()
-                    .filter(result -> result.getError() != 0)
-                    .map(result -> Reason.of(result.getError()))
-                    .filter(reason -> reason != Reason.NODE_EXISTS)
-                    .findFirst();
-            return firstError.equals(Optional.of(Reason.NO_NODE))
-                    ? Optional.empty()
-                    : Optional.of(toResponse(201, results));
+                .forEach(ancestor -> all.addOps(TreeOps.create(ancestor, TreePaths.UNWRITTEN.toBuilder())));
+        int parents = all.getOpsCount();
+        return execute(request, all.addOps(createOp)).thenApply(result -> {
+            boolean isOutdated = result.getError() == Reason.NO_NODE.code()
+                    || (result.getError() == Reason.NODE_EXISTS.code() && result.getOpsCount() < parents);
+            return isOutdated ? Optional.empty() : Optional.of(toResponse(201, result));
         });
     }
 
@@ -206,44 +202,33 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
         return write(
                 request,
                 200,
-                Stream.of(
-                        TreeOps.setData(path, ByteString.copyFrom(request.body().plain()))
-                                .setVersion(version(request))
-                                .build()));
+                TreeOps.setData(path, ByteString.copyFrom(request.body().plain())));
     }
 
     private CompletionStage<WebResponse> delete(WebRequest request, String path) {
-        return write(
-                request,
-                204,
-                Stream.of(TreeOps.delete(path).setVersion(version(request)).build()));
+        return write(request, 204, TreeOps.delete(path));
     }
 
-    private static int version(WebRequest request) {
-        return (int) request.query().number("version", -1, -1, Integer.MAX_VALUE);
+    private CompletionStage<WebResponse> write(WebRequest request, int status, TreeOp.Builder op) {
+        op.setVersion((int) request.query().number("version", -1, -1, Integer.MAX_VALUE));
+        return execute(request, TreeWrite.newBuilder().addOps(op)).thenApply(result -> toResponse(status, result));
     }
 
-    private CompletionStage<WebResponse> write(WebRequest request, int status, Stream<TreeOp> ops) {
-        return execute(request, ops).thenApply(results -> toResponse(status, results));
-    }
-
-    /** Executes operations in one log entry; each succeeds or fails by itself. */
-    private CompletionStage<List<TreeWriteResult>> execute(WebRequest request, Stream<TreeOp> ops) {
-        TreeRequest.Builder all = TreeRequest.newBuilder().addAllIdentities(identities(request.caller()));
-        ops.forEach(op -> all.addWrites(TreeWrite.newBuilder().addOps(op)));
-        return TreeOps.writeIfAllowed(replica, treeCache, request.caller(), all).thenApply(results -> {
-            Reason.QUOTA_EXCEEDED.unless(results.size() == all.getWritesCount());
-            return results;
-        });
+    /** Executes all operations of a write, or none. */
+    private CompletionStage<TreeWriteResult> execute(WebRequest request, TreeWrite.Builder write) {
+        TreeRequest.Builder command = TreeRequest.newBuilder()
+                .addAllIdentities(identities(request.caller()))
+                .addWrites(write);
+        return TreeOps.writeIfAllowed(replica, treeCache, request.caller(), command)
+                .thenApply(results -> results.get(0));
     }
 
     /** Reports the result of the last operation. */
-    private static WebResponse toResponse(int status, List<TreeWriteResult> results) {
-        TreeWriteResult last = results.get(results.size() - 1);
-        if (last.getError() != 0) {
-            throw new TreeException(Reason.of(last.getError()));
+    private static WebResponse toResponse(int status, TreeWriteResult result) {
+        if (result.getError() != 0) {
+            throw new TreeException(Reason.of(result.getError()));
         }
-        TreeOpResult done = last.getOps(0);
+        TreeOpResult done = result.getOps(result.getOpsCount() - 1);
         return done.hasNode()
                 ? WebResponse.json(
                         status,
