@@ -23,10 +23,11 @@ public final class WorkerPools {
             Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
     /** For encoding and compressing responses: work whose time is proportional to a size that the member limits. */
-    public static final Executor RENDER = pool("render", new LinkedBlockingQueue<>());
+    public static final Executor RENDER = pool("render", THREADS, new LinkedBlockingQueue<>());
 
     private static final ThreadPoolExecutor COSTLY = pool(
             "costly-work",
+            THREADS,
             new PriorityBlockingQueue<>(16, Comparator.comparingLong(task -> ((CostlyTask) task).inputBytes())));
 
     private record CostlyTask(long inputBytes, Runnable work) implements Runnable {
@@ -51,9 +52,14 @@ public final class WorkerPools {
         return CompletableFuture.supplyAsync(work, task -> COSTLY.execute(new CostlyTask(inputBytes, task)));
     }
 
-    private static ThreadPoolExecutor pool(String name, BlockingQueue<Runnable> queue) {
+    /** Creates a thread for one background job whose steps may be slow. Its tasks run in order. */
+    public static Executor single(String name) {
+        return pool(name, 1, new LinkedBlockingQueue<>());
+    }
+
+    private static ThreadPoolExecutor pool(String name, int threads, BlockingQueue<Runnable> queue) {
         AtomicInteger started = new AtomicInteger();
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS, queue, task -> {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, 10, TimeUnit.SECONDS, queue, task -> {
             Thread thread = new Thread(task, name + "-" + started.getAndIncrement());
             thread.setDaemon(true);
             return thread;

@@ -14,22 +14,27 @@ import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.MalformedRecords;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory znodes and sessions, built from store keys that may arrive in any order.
  *
- * <p><b>Threads:</b> one at a time; the {@code growth} methods may be called on any.
+ * <p><b>Threads:</b> one at a time; {@code find}, {@code nodes} and the {@code growth} methods may be called on any.
  */
 final class DataTree {
     /** A node with its places in the maps and sets below, and the timer of an expirable one. */
@@ -46,10 +51,13 @@ final class DataTree {
     private final Map<String, Set<String>> childNames = new HashMap<>();
     private final Map<String, ZnodeChildren> childStats = new HashMap<>();
     private final Map<String, Long> attachRevisions = new HashMap<>();
-    private final Set<String> ephemerals = new HashSet<>();
+    private final NavigableSet<Ephemeral> ephemerals =
+            new TreeSet<>(Comparator.comparingLong(Ephemeral::owner).thenComparing(Ephemeral::path));
     private final Set<String> expirable = new HashSet<>();
     private long dataBytes;
     private long heapBytes;
+
+    private record Ephemeral(long owner, String path) {}
 
     /** Receives the node and session changes that result from key changes. */
     interface Observer {
@@ -194,7 +202,12 @@ final class DataTree {
         heapBytes += sizeOf(path, after) - sizeOf(path, before);
         dataBytes += (after == null ? 0 : after.getData().size())
                 - (before == null ? 0 : before.getData().size());
-        setMembership(ephemerals, path, after != null && after.getOwner() != 0);
+        if (before != null && before.getOwner() != 0) {
+            ephemerals.remove(new Ephemeral(before.getOwner(), path));
+        }
+        if (after != null && after.getOwner() != 0) {
+            ephemerals.add(new Ephemeral(after.getOwner(), path));
+        }
         setMembership(expirable, path, after != null && (after.getContainer() || after.getTtlMillis() > 0));
         if ((before == null || after == null) && !path.equals("/")) {
             String parent = TreePaths.parent(path);
@@ -233,8 +246,9 @@ final class DataTree {
         return childNames.getOrDefault(path, Set.of());
     }
 
-    Stream<String> childPaths(String path) {
-        return childNames(path).stream().map(name -> TreePaths.child(path, name));
+    /** All nodes by path. An iteration on another thread sees at least those that exist throughout it. */
+    Map<String, Znode> nodes() {
+        return Collections.unmodifiableMap(nodes);
     }
 
     ZnodeChildren childStats(String path, Znode node) {
@@ -242,12 +256,18 @@ final class DataTree {
         return counted == null ? TreePaths.firstChildren(path, node) : counted;
     }
 
-    int countDescendants(String path) {
-        int count = -1;
-        for (Queue<String> open = new ArrayDeque<>(List.of(path)); !open.isEmpty(); count++) {
-            childPaths(open.remove()).forEach(open::add);
+    /** Counts the descendants of a node, unless there are more than {@code most}. */
+    OptionalInt countDescendants(String path, int most) {
+        int count = 0;
+        for (Queue<String> open = new ArrayDeque<>(List.of(path)); !open.isEmpty(); ) {
+            String parent = open.remove();
+            count += childNames(parent).size();
+            if (count > most) {
+                return OptionalInt.empty();
+            }
+            childNames(parent).forEach(name -> open.add(TreePaths.child(parent, name)));
         }
-        return count;
+        return OptionalInt.of(count);
     }
 
     /** Returns the revision at which a connection last attached to a session, or 0 if the session has ended. */
@@ -255,8 +275,20 @@ final class DataTree {
         return attachRevisions.getOrDefault(TreePaths.session(session), 0L);
     }
 
-    Set<String> ephemerals() {
-        return ephemerals;
+    /** Returns the paths of a session's ephemeral nodes that start with a prefix. */
+    List<String> ephemerals(long session, String prefix) {
+        List<String> paths = new ArrayList<>();
+        for (Ephemeral node : ephemerals.tailSet(new Ephemeral(session, prefix))) {
+            if (node.owner != session || !node.path.startsWith(prefix)) {
+                break;
+            }
+            paths.add(node.path);
+        }
+        return paths;
+    }
+
+    int ephemeralCount() {
+        return ephemerals.size();
     }
 
     /** Returns the paths of container and TTL nodes. */

@@ -92,7 +92,7 @@ record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection>
                 + "\nzk_outstanding_requests\t" + outstanding()
                 + "\nzk_znode_count\t" + tree.size()
                 + "\nzk_watch_count\t" + shared.watches().size()
-                + "\nzk_ephemerals_count\t" + tree.ephemerals().size()
+                + "\nzk_ephemerals_count\t" + tree.ephemeralCount()
                 + "\nzk_approximate_data_size\t" + tree.dataBytes()
                 + "\nzk_alarm_nospace\t" + (alarms.contains(AlarmType.NOSPACE) ? 1 : 0)
                 + "\nzk_alarm_corrupt\t" + (alarms.contains(AlarmType.CORRUPT) ? 1 : 0) + "\n";

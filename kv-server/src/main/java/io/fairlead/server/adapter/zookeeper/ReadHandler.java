@@ -7,10 +7,17 @@ import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.WorkerPools;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
 
 /** Handles one connection's reads and watches, which this member serves locally. */
@@ -59,8 +66,8 @@ final class ReadHandler implements WatchTable.Watcher {
                     get(code, Jute.readString(in), in.readBoolean(), out);
                 case OpCode.MULTI_READ -> multiRead(in, out);
                 case OpCode.GET_ACL -> getAcl(Jute.readString(in), out);
-                case OpCode.GET_ALL_CHILDREN_NUMBER -> countDescendants(Jute.readString(in), out);
-                case OpCode.GET_EPHEMERALS -> getEphemerals(Jute.readString(in), session, out);
+                case OpCode.GET_EPHEMERALS ->
+                    writeNames(treeCache.tree().ephemerals(session, Jute.readString(in)), out);
                 case OpCode.ADD_WATCH -> addWatch(Jute.readString(in), in.readInt(), out);
                 case OpCode.CHECK_WATCHES, OpCode.REMOVE_WATCHES ->
                     checkOrRemoveWatch(Jute.readString(in), in.readInt(), code == OpCode.REMOVE_WATCHES);
@@ -168,19 +175,30 @@ final class ReadHandler implements WatchTable.Watcher {
         }
     }
 
-    private void countDescendants(String path, ByteBuf out) {
-        getAuthorized(path, Acls.READ);
-        out.writeInt(treeCache.tree().countDescendants(path));
-    }
-
-    private void getEphemerals(String prefix, long session, ByteBuf out) {
-        DataTree tree = treeCache.tree();
-        writeNames(
-                tree.ephemerals().stream()
-                        .filter(path ->
-                                path.startsWith(prefix) && tree.get(path).getOwner() == session)
-                        .toList(),
-                out);
+    /** Returns the body of the reply. A large subtree is counted off the event loop, and may change meanwhile, as in ZooKeeper. */
+    CompletionStage<Consumer<ByteBuf>> countDescendants(String path) {
+        return CompletableFuture.completedFuture(treeCache.tree())
+                .thenCompose(tree -> {
+                    getAuthorized(path, Acls.READ);
+                    OptionalInt few = tree.countDescendants(path, COSTLY_NAMES);
+                    String prefix = TreePaths.child(path, "");
+                    return few.isPresent()
+                            ? CompletableFuture.completedFuture((long) few.getAsInt())
+                            : WorkerPools.costly(
+                                    tree.heapBytes(),
+                                    () -> tree.nodes().keySet().stream()
+                                            .filter(other ->
+                                                    other.length() > prefix.length() && other.startsWith(prefix))
+                                            .count());
+                })
+                .handle((count, failure) -> out -> {
+                    if (failure != null) {
+                        throw Failures.unwrap(failure) instanceof RuntimeException known
+                                ? known
+                                : new CompletionException(failure);
+                    }
+                    out.writeInt(count.intValue());
+                });
     }
 
     private void watch(String path, int kind) {

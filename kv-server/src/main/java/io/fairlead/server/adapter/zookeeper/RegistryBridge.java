@@ -7,7 +7,9 @@ import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.adapter.zookeeper.ServiceNodeCodec.ServiceNode;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -21,7 +23,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * Synchronizes service instances between the ZooKeeper tree and the registry, in both directions. It compares state
  * instead of following events, so a new leader continues where the previous one stopped. Entries that originate on one
  * side are never overwritten by the other.
+ *
+ * <p><b>Threads:</b> called on the adapter's event loop, one round at a time. A round visits all nodes and instances, so
+ * it runs on a thread of its own, which owns the state. A node that changes meanwhile causes another round.
  */
 final class RegistryBridge {
     /** Stands for the client in log lines. */
@@ -45,6 +50,10 @@ final class RegistryBridge {
 
     private static final int MAX_REGISTRATIONS = 200;
     private static final int MAX_TREE_UPDATES = 10_000;
+    private static final int MAX_TREE_UPDATE_BYTES = 2 << 20;
+
+    /** A node's state and its entries in the maps of a round. The names in its key are about as long as its path. */
+    private static final int STATE_BYTES = 256;
 
     /** The time that one round may spend on parsing znodes. */
     private static final long PARSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
@@ -56,15 +65,22 @@ final class RegistryBridge {
     private final Registry registry;
     private final ServiceNodeCodec codec;
     private final Executor loop;
-    private final Memo<Znode, NodeState> states = new Memo<>();
-    private final Memo<Instance, Optional<ServiceNode>> nodes = new Memo<>();
+    private final Executor thread = WorkerPools.single("zookeeper-registry-sync");
+    private IdentityHashMap<Znode, NodeState> states = new IdentityHashMap<>();
     private long parseNanosLeft;
-    private boolean hasWorkLeft;
-    private long workDueNanos;
+    private boolean hasStates;
+    private volatile boolean hasWorkLeft;
+    private volatile long workDueNanos;
 
     /** What is known about one version of a znode. The parsed instance is not kept, as it can be many times larger. */
     private static final class NodeState {
+        final String path;
+        final Znode node;
         boolean isParsed;
+
+        /** For a znode that was made from the registry: the instance that it was last found to match. */
+        @Nullable
+        Instance source;
 
         /** Null if the znode describes no instance. */
         @Nullable
@@ -75,22 +91,10 @@ final class RegistryBridge {
 
         long retryDelayNanos;
         long retryAtNanos;
-    }
 
-    /** Caches conversions by object identity from one round to the next. */
-    private static final class Memo<K, V> {
-        private IdentityHashMap<K, V> last = new IdentityHashMap<>();
-        private IdentityHashMap<K, V> next = new IdentityHashMap<>();
-
-        V get(K key, Function<K, V> make) {
-            V value = last.computeIfAbsent(key, make);
-            next.put(key, value);
-            return value;
-        }
-
-        void endRound() {
-            last = next;
-            next = new IdentityHashMap<>();
+        NodeState(String path, Znode node) {
+            this.path = path;
+            this.node = node;
         }
     }
 
@@ -118,11 +122,44 @@ final class RegistryBridge {
                 .sync(Caller.SERVER, Need.NOTHING)
                 .thenCompose(any -> registry.snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LINEARIZABLE))
                 .thenComposeAsync(
-                        snapshot -> syncToRegistry(snapshot, treeCache.loadedTree(), term)
-                                .thenCombine(
-                                        write(term, treeUpdates(snapshot, treeCache.loadedTree())),
-                                        (one, other) -> true),
+                        snapshot -> {
+                            hasStates = true;
+                            return CompletableFuture.completedFuture(treeCache.loadedTree())
+                                    .thenComposeAsync(tree -> runRound(snapshot, tree, term), thread);
+                        },
                         loop);
+    }
+
+    /** Releases what is remembered about the nodes, which only a leader with a loaded tree needs. */
+    void forget() {
+        if (hasStates) {
+            hasStates = false;
+            thread.execute(() -> remember(new IdentityHashMap<>(), 0));
+        }
+    }
+
+    private void remember(IdentityHashMap<Znode, NodeState> current, long heapBytes) {
+        states = current;
+        loop.execute(() -> treeCache.setDerivedBytes(heapBytes));
+    }
+
+    private CompletionStage<?> runRound(RegistrySnapshot snapshot, DataTree tree, long term) {
+        IdentityHashMap<Znode, NodeState> current = new IdentityHashMap<>();
+        long heapBytes = 0;
+        // This order is stable, so the same node wins each time if several describe one instance.
+        List<NodeState> nodes = new ArrayList<>();
+        for (Map.Entry<String, Znode> entry : tree.nodes().entrySet()) {
+            if (codec.isInstancePath(entry.getKey())) {
+                NodeState known = states.get(entry.getValue());
+                NodeState state = known == null ? new NodeState(entry.getKey(), entry.getValue()) : known;
+                current.put(state.node, state);
+                nodes.add(state);
+                heapBytes += STATE_BYTES + IndexAllowance.sizeOf(state.path);
+            }
+        }
+        remember(current, heapBytes);
+        return syncToRegistry(snapshot, nodes, term)
+                .thenCombine(write(term, treeUpdates(snapshot, tree, nodes)), (one, other) -> true);
     }
 
     /**
@@ -132,12 +169,7 @@ final class RegistryBridge {
     private CompletionStage<?> write(long term, List<TreeOp> ops) {
         Predicate<TreeOp> deletes = op -> op.getType() == TreeOp.Type.DELETE;
         return treeCache
-                .writeEach(
-                        term,
-                        ops.stream()
-                                .filter(deletes.negate())
-                                .limit(MAX_TREE_UPDATES)
-                                .toList())
+                .writeEach(term, ops.stream().filter(deletes.negate()).toList())
                 .thenCombine(
                         treeCache.writeEach(term, ops.stream().filter(deletes).toList()), (one, other) -> true);
     }
@@ -146,31 +178,30 @@ final class RegistryBridge {
         return instance.extras().containsKey(ServiceNodeCodec.PATH_EXTRA);
     }
 
-    private CompletionStage<Void> syncToRegistry(RegistrySnapshot snapshot, DataTree tree, long term) {
+    private CompletionStage<Void> syncToRegistry(RegistrySnapshot snapshot, List<NodeState> nodes, long term) {
         parseNanosLeft = PARSE_NANOS;
-        Map<InstanceKey, String> wanted = new HashMap<>();
+        Map<InstanceKey, NodeState> wanted = new HashMap<>();
         Set<String> unparsed = new HashSet<>();
-        codec.instancePaths(tree)
-                .filter(path -> !tree.get(path).getOfRegistry())
-                .forEach(path -> {
-                    NodeState state = states.get(tree.get(path), any -> new NodeState());
-                    if (!state.isParsed && hasParseTime()) {
-                        state.key = parse(path, tree).map(Instance::key).orElse(null);
-                        state.isParsed = true;
-                    }
-                    if (!state.isParsed) {
-                        unparsed.add(path);
-                    } else if (state.key != null) {
-                        wanted.put(state.key, path);
-                    }
-                });
+        for (NodeState state : nodes) {
+            if (state.node.getOfRegistry()) {
+                continue;
+            }
+            if (!state.isParsed && hasParseTime()) {
+                state.key = parse(state).map(Instance::key).orElse(null);
+                state.isParsed = true;
+            }
+            if (!state.isParsed) {
+                unparsed.add(state.path);
+            } else if (state.key != null) {
+                wanted.put(state.key, state);
+            }
+        }
         parseNanosLeft = PARSE_NANOS;
         List<CompletionStage<?>> changes = new ArrayList<>();
-        wanted.forEach((key, path) -> {
+        wanted.forEach((key, state) -> {
             RegisteredInstance existing = snapshot.find(key);
-            NodeState state = states.get(tree.get(path), any -> new NodeState());
             if (changes.size() < MAX_REGISTRATIONS && mayDiffer(state, existing) && isDue(state) && hasParseTime()) {
-                Instance instance = parse(path, tree).orElseThrow();
+                Instance instance = parse(state).orElseThrow();
                 if (existing != null
                         && comparedFields(instance)
                                 .equals(comparedFields(existing.instance().withoutOverrides()))) {
@@ -180,7 +211,6 @@ final class RegistryBridge {
                 }
             }
         });
-        states.endRound();
         snapshot.instances()
                 .map(RegisteredInstance::instance)
                 .filter(instance -> isFromTree(instance)
@@ -200,9 +230,9 @@ final class RegistryBridge {
         return parseNanosLeft > 0;
     }
 
-    private Optional<Instance> parse(String path, DataTree tree) {
+    private Optional<Instance> parse(NodeState state) {
         long start = System.nanoTime();
-        Optional<Instance> instance = codec.toInstance(path, tree.get(path));
+        Optional<Instance> instance = codec.toInstance(state.path, state.node);
         parseNanosLeft -= System.nanoTime() - start;
         return instance;
     }
@@ -239,43 +269,69 @@ final class RegistryBridge {
                             postponeUntil(state.retryAtNanos);
                             return false;
                         },
-                        loop);
+                        thread);
     }
 
     private static List<Object> comparedFields(Instance instance) {
         return List.of(instance.host(), instance.port(), instance.securePort(), instance.status(), instance.metadata());
     }
 
-    private List<TreeOp> treeUpdates(RegistrySnapshot snapshot, DataTree tree) {
-        Map<String, ByteString> wanted = new HashMap<>();
-        snapshot.instances()
-                .map(RegisteredInstance::instance)
-                .filter(instance -> !isFromTree(instance))
-                .forEach(instance -> nodes.get(instance, codec::toNode)
-                        .ifPresent(serviceNode -> wanted.put(serviceNode.path(), serviceNode.data())));
-        nodes.endRound();
-        Set<TreeOp> ops = new LinkedHashSet<>();
-        wanted.forEach((path, data) -> {
-            Znode existing = tree.find(path);
-            if (existing == null) {
+    /** Keeps no copy of the nodes' data: a node that matches its instance only refers to it. */
+    private List<TreeOp> treeUpdates(RegistrySnapshot snapshot, DataTree tree, List<NodeState> nodes) {
+        Map<String, NodeState> unclaimed = new HashMap<>();
+        IdentityHashMap<Instance, String> matching = new IdentityHashMap<>();
+        for (NodeState state : nodes) {
+            if (state.node.getOfRegistry()) {
+                unclaimed.put(state.path, state);
+            }
+            if (state.source != null) {
+                matching.put(state.source, state.path);
+            }
+        }
+        Map<String, TreeOp> ops = new LinkedHashMap<>();
+        long bytes = 0;
+        for (Iterator<RegisteredInstance> all = snapshot.instances().iterator(); all.hasNext(); ) {
+            Instance instance = all.next().instance();
+            if (isFromTree(instance) || unclaimed.remove(matching.get(instance)) != null) {
+                continue;
+            }
+            ServiceNode wanted = codec.toNode(instance).orElse(null);
+            NodeState existing = wanted == null ? null : unclaimed.remove(wanted.path());
+            if (wanted == null || ops.size() >= MAX_TREE_UPDATES || bytes >= MAX_TREE_UPDATE_BYTES) {
+                continue;
+            }
+            String path = wanted.path();
+            if (existing != null) {
+                ByteString data = wanted.data().get();
+                existing.source = data.equals(existing.node.getData()) ? instance : null;
+                if (existing.source == null) {
+                    ops.put(
+                            path,
+                            TreeOps.setData(path, data)
+                                    .setMzxid(existing.node.getMzxid())
+                                    .build());
+                    bytes += path.length() + data.size();
+                }
+            } else if (tree.find(path) == null) {
                 // Dubbo needs persistent parents; Curator itself creates containers.
                 TreeOps.ancestors(path).stream()
                         .filter(ancestor -> tree.find(ancestor) == null)
-                        .forEach(ancestor -> ops.add(TreeOps.create(
+                        .forEach(ancestor -> ops.putIfAbsent(
                                 ancestor,
-                                TreePaths.UNWRITTEN.toBuilder()
-                                        .setContainer(TreePaths.parent(ancestor).equals(codec.servicesPath())))));
-                ops.add(TreeOps.create(path, Znode.newBuilder().setData(data).setOfRegistry(true)));
-            } else if (existing.getOfRegistry() && !existing.getData().equals(data)) {
-                ops.add(TreeOps.setData(path, data)
-                        .setMzxid(existing.getMzxid())
-                        .build());
+                                TreeOps.create(
+                                        ancestor,
+                                        TreePaths.UNWRITTEN.toBuilder()
+                                                .setContainer(TreePaths.parent(ancestor)
+                                                        .equals(codec.servicesPath())))));
+                ByteString data = wanted.data().get();
+                ops.putIfAbsent(
+                        path,
+                        TreeOps.create(path, Znode.newBuilder().setData(data).setOfRegistry(true)));
+                bytes += path.length() + data.size();
             }
-        });
-        codec.instancePaths(tree)
-                .filter(path -> tree.get(path).getOfRegistry() && !wanted.containsKey(path))
-                .forEach(path -> ops.add(
-                        TreeOps.delete(path).setMzxid(tree.get(path).getMzxid()).build()));
-        return List.copyOf(ops);
+        }
+        unclaimed.forEach((path, state) -> ops.put(
+                path, TreeOps.delete(path).setMzxid(state.node.getMzxid()).build()));
+        return List.copyOf(ops.values());
     }
 }

@@ -24,8 +24,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Converts between registry instances and znodes. Curator's service discovery stores JSON at {@code /services/NAME/ID};
@@ -39,17 +39,23 @@ record ServiceNodeCodec(String servicesPath) {
     private static final String DUBBO = "/dubbo";
     private static final String PROVIDERS = "providers";
 
-    /** The znode that represents an instance. */
-    record ServiceNode(String path, ByteString data) {}
+    /** The znode that represents an instance. Its data is built on demand. */
+    record ServiceNode(String path, Supplier<ByteString> data) {}
 
     boolean mayBeServicePath(String path) {
         return path.startsWith(servicesPath) || path.startsWith(DUBBO);
     }
 
-    Stream<String> instancePaths(DataTree tree) {
-        return Stream.concat(
-                        tree.childPaths(servicesPath), tree.childPaths(DUBBO).map(path -> path + "/" + PROVIDERS))
-                .flatMap(tree::childPaths);
+    /** Whether a node is at a place where clients register instances. */
+    boolean isInstancePath(String path) {
+        if (!mayBeServicePath(path)) {
+            return false;
+        }
+        String parent = TreePaths.parent(path);
+        String above = TreePaths.parent(parent);
+        return above.equals(servicesPath)
+                || (TreePaths.name(parent).equals(PROVIDERS)
+                        && TreePaths.parent(above).equals(DUBBO));
     }
 
     /** Converts a node to an instance. The result is empty if the node does not describe one. */
@@ -147,7 +153,7 @@ record ServiceNodeCodec(String servicesPath) {
                         URLEncoder.encode(type, UTF_8),
                         PROVIDERS,
                         URLEncoder.encode(url + "?" + query, UTF_8)),
-                ByteString.EMPTY);
+                () -> ByteString.EMPTY);
     }
 
     private ServiceNode forCurator(Instance instance) {
@@ -158,6 +164,10 @@ record ServiceNodeCodec(String servicesPath) {
                         : written)
                 .replace("/", "%2F");
         String id = instance.id().replace("/", "%2F");
+        return new ServiceNode(TreePaths.child(servicesPath, name) + "/" + id, () -> curatorData(instance, name, id));
+    }
+
+    private static ByteString curatorData(Instance instance, String name, String id) {
         ObjectNode json =
                 Json.MAPPER.createObjectNode().put("name", name).put("id", id).put("address", instance.host());
         json.put("port", instance.port() == 0 ? null : instance.port())
@@ -174,7 +184,6 @@ record ServiceNodeCodec(String servicesPath) {
                     .put("name", name)
                     .putPOJO("metadata", new TreeMap<>(instance.metadata()));
         }
-        return new ServiceNode(
-                TreePaths.child(servicesPath, name) + "/" + id, ByteString.copyFromUtf8(json.toString()));
+        return ByteString.copyFromUtf8(json.toString());
     }
 }

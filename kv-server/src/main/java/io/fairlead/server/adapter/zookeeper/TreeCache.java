@@ -65,6 +65,7 @@ final class TreeCache {
     private volatile DataTree tree = new DataTree();
     private boolean isLoaded;
     private boolean isLoading;
+    private long derivedBytes;
     private long zxid;
     private long restoredZxid;
     private boolean needsLoad = true;
@@ -105,6 +106,18 @@ final class TreeCache {
     /** The revision at which the store continued after its last restore; 0 if there was none. */
     long restoredZxid() {
         return restoredZxid;
+    }
+
+    /** Counts heap that is derived from the tree as a part of it. It limits writes, but never causes a drop. */
+    void setDerivedBytes(long bytes) {
+        derivedBytes = bytes;
+        if (isLoaded) {
+            tryHold();
+        }
+    }
+
+    private boolean tryHold() {
+        return index.tryHold(tree.heapBytes() + derivedBytes) || index.tryHold(tree.heapBytes());
     }
 
     /** Retries a failed load, and fails the requests that have waited too long for the tree. */
@@ -301,7 +314,7 @@ final class TreeCache {
         private void apply(long watchId, WatchEvents events) {
             for (Event event : events.events()) {
                 tree.apply(event.getKv(), event.getType() == Event.EventType.DELETE, observer);
-                if (!index.tryHold(tree.heapBytes())) {
+                if (!tryHold()) {
                     cancelledWatchId = watchId;
                     stream.cancel(watchId);
                     drop(tree.heapBytes(), 0, replica.nanoTime());

@@ -57,11 +57,7 @@ public final class ZooKeeperAdapter {
                 LOG.debug("task dropped because the ZooKeeper adapter is closed", e);
             }
         };
-        TreeCache treeCache = new TreeCache(
-                replica,
-                loop,
-                new TreeObserver(),
-                () -> List.copyOf(connections).forEach(ZooKeeperConnection::close));
+        TreeCache treeCache = new TreeCache(replica, loop, new TreeObserver(), this::onTreeUnloaded);
         this.authenticator = authenticator;
         shared = new ConnectionContext(
                 replica,
@@ -98,6 +94,12 @@ public final class ZooKeeperAdapter {
         connection.start();
     }
 
+    private void onTreeUnloaded() {
+        List.copyOf(connections).forEach(ZooKeeperConnection::close);
+        bridge.forget();
+        haveServicesChanged = true;
+    }
+
     private void tick() {
         shared.treeCache().tick();
         List.copyOf(connections).forEach(ZooKeeperConnection::tick);
@@ -107,6 +109,7 @@ public final class ZooKeeperAdapter {
                 : List.of();
         if (term == 0) {
             haveServicesChanged = true; // reconcile on becoming leader
+            bridge.forget();
         } else if (!isLeaderTaskRunning) {
             runLeaderTasks(term, expired);
         }

@@ -359,6 +359,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                     queued.removeFirst();
                     replies.reply(xid, zxid, out -> Jute.writeString(out, Jute.readString(in)));
                 });
+            case OpCode.GET_ALL_CHILDREN_NUMBER ->
+                await(
+                        reads.countDescendants(Jute.readString(in)),
+                        body -> replies.reply(xid, shared.treeCache().zxid(), body));
             case OpCode.AUTH ->
                 await(
                         credentials.addAuth(

@@ -41,6 +41,34 @@ class DataTreeTest {
         assertThat(tree.heapBytes()).isEqualTo(empty);
     }
 
+    private void put(String path, long owner) {
+        tree.apply(
+                entry(
+                        TreePaths.NODES + path,
+                        Znode.newBuilder().setOwner(owner).build().toByteString()),
+                false,
+                DataTree.Observer.NONE);
+    }
+
+    @Test
+    void ephemerals_are_found_by_their_current_owner_and_a_prefix() {
+        List.of("/a", "/b1", "/b2", "/b3", "/c").forEach(path -> put(path, 1));
+        put("/b2", 2);
+        put("/b3", 0);
+
+        assertThat(tree.ephemerals(1, "/b")).containsExactly("/b1");
+        assertThat(tree.ephemerals(1, "/")).containsExactly("/a", "/b1", "/c");
+        assertThat(tree.ephemeralCount()).isEqualTo(4);
+    }
+
+    @Test
+    void counting_descendants_stops_at_its_bound() {
+        List.of("/a", "/a/b", "/a/b/c", "/a/d").forEach(path -> put(path, 0));
+
+        assertThat(tree.countDescendants("/a", 3)).hasValue(3);
+        assertThat(tree.countDescendants("/a", 2)).isEmpty();
+    }
+
     @Test
     void the_size_follows_writes_and_deletions_as_predicted() {
         long empty = tree.heapBytes();

@@ -10,6 +10,7 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.MemoryBudget.Use;
 import io.netty.buffer.ByteBuf;
@@ -21,6 +22,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -262,6 +265,56 @@ class ZooKeeperLimitsTest {
 
         http.send("PUT", "/znodes/v1/services/shop/good", instance.formatted(4, "1"));
         eventually(() -> assertThat(AdapterSupport.hosts(http, "shop")).containsExactly("192.0.2.4"));
+    }
+
+    @Test
+    void a_refused_http_create_leaves_no_parents(EmbeddedKv kv) {
+        HttpTester http = AdapterSupport.http(member(kv));
+        String limit = "{\"key\":\"%s\",\"value\":\"%s\"}"
+                .formatted(base64("@sys/limits/prefix/@sys/zookeeper/tree/few/"), base64("keys=2"));
+        assertThat(http.send("POST", "/v3/kv/put", limit).status()).isEqualTo(200);
+
+        assertThat(http.send("POST", "/znodes/v1/few/a/b/c", "").status()).isGreaterThan(400);
+
+        assertThat(http.send("GET", "/znodes/v1/few").status()).isEqualTo(404);
+        assertThat(http.send("POST", "/znodes/v1/few/a/b", "").status()).isEqualTo(201);
+        assertThat(http.send("POST", "/znodes/v1/few/a/b", "").status()).isEqualTo(409);
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void what_is_remembered_about_service_nodes_counts_as_index_memory(EmbeddedKv kv) throws Exception {
+        IndexAllowance indexes = member(kv).server().replica().indexes();
+        AdapterSupport.http(member(kv)).send("POST", "/znodes/v1/services/counted", "");
+        try (Client client = Client.withSession(kv)) {
+            long before = indexes.neededBytes();
+
+            assertThat(client.call(create("/services/counted/" + "n".repeat(30_000), 0)))
+                    .isZero();
+
+            // The tree counts the name twice.
+            eventually(() -> assertThat(indexes.neededBytes() - before).isGreaterThan(75_000));
+        }
+    }
+
+    @Test
+    void a_large_subtree_is_counted_in_the_order_of_requests(EmbeddedKv kv) throws Exception {
+        try (Client client = Client.withSession(kv)) {
+            ByteBuf creates = Unpooled.buffer().writeBytes(create("/wide", 0)).writeBytes(create("/wider", 0));
+            for (int i = 0; i < 2_100; i++) {
+                creates.writeBytes(create("/wide/" + i, 0));
+            }
+            client.write(creates.writeBytes(request(OpCode.GET_ALL_CHILDREN_NUMBER, "/wide", out -> {}))
+                    .writeBytes(create("/wide/later", 0)));
+            for (int i = 0; i < 2_102; i++) {
+                assertThat(client.error()).isZero();
+            }
+            assertThat(client.receive().getInt(2 * Integer.BYTES + Long.BYTES)).isEqualTo(2_100);
+            assertThat(client.error()).isZero();
+        }
     }
 
     @Test
