@@ -444,7 +444,8 @@ public final class KvStore {
                 : new ProposalCheck(limits, this::storedSize).refusal(request);
     }
 
-    private long storedSize(ByteString key) {
+    /** Returns the size of a key and its value, as limits count it, or 0 if the key does not exist. */
+    public long storedSize(ByteString key) {
         StoredVersion found = new StoredVersion();
         return read(keys -> keys.get(key.toByteArray(), 0, true, found) ? (long) key.size() + found.valueLength() : 0L);
     }

@@ -83,6 +83,22 @@ final class IndexAdmission {
         return proposed;
     }
 
+    /** Throws unless a request fits in addition to {@code plannedBytes}, and returns what it adds. Reserves nothing. */
+    long checkRoom(MessageLite request, long plannedBytes) {
+        List<Change> changes = new ArrayList<>();
+        collect(request, changes);
+        long bytes = changes.stream()
+                .mapToLong(change -> Math.max(0, growth(change)))
+                .sum();
+        if (bytes > 0) {
+            if (!tryReserve(plannedBytes + bytes, bytes <= IndexAllowance.SMALL_GROWTH_BYTES)) {
+                throw allowance.full();
+            }
+            finish(changes.get(0).index, 0, plannedBytes + bytes);
+        }
+        return bytes;
+    }
+
     /** Includes both branches of a transaction. The parser of requests limits their nesting. */
     private void collect(MessageLite request, List<Change> changes) {
         if (request instanceof PutRequest put) {

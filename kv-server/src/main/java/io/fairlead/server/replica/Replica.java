@@ -188,7 +188,10 @@ public final class Replica implements AutoCloseable {
 
     /** The error message if a request exceeds a limit, otherwise empty. Unauthorized requests are not counted. */
     private String checkLimits(Caller caller, Need need, @Nullable MessageLite request) {
-        return caller == Caller.SERVER || limiter.hasNoLimits() || !authorizer.allows(caller, need)
+        return caller == Caller.SERVER
+                        || limiter.hasNoLimits()
+                        || caller instanceof WritePlan.CountedCaller
+                        || !authorizer.allows(caller, need)
                 ? ""
                 : limiter.checkRequest(authorizer.userName(caller), request);
     }
@@ -233,10 +236,7 @@ public final class Replica implements AutoCloseable {
             return later;
         }
         if (request.getSerializedSize() > maxRequestBytes) {
-            return CompletableFuture.failedFuture(refusals.record(new ReplicaException(
-                    ReplicaException.Reason.TOO_LARGE,
-                    true,
-                    "the request is larger than " + maxRequestBytes + " bytes (--max-request-bytes)")));
+            return CompletableFuture.failedFuture(tooLargeError());
         }
         if (kind.featureLevel() > featureLevel()) {
             return CompletableFuture.completedFuture(KvResult.failed(
@@ -264,14 +264,42 @@ public final class Replica implements AutoCloseable {
         return quota.awaitSpace(request).thenCompose(outcome -> switch (outcome) {
             case ADMITTED -> proposeAdmitted(caller, kind, request);
             case FULL -> quota.refuse(request).thenApply(StoreLimits::counted);
-            case OVERLOADED -> {
-                StoreLimits.WRITES_AWAITING_SPACE.count();
-                yield CompletableFuture.failedFuture(refusals.record(new ReplicaException(
-                        ReplicaException.Reason.OVERLOADED,
-                        true,
-                        "the store is at its quota and is still compacting history")));
+            case OVERLOADED -> CompletableFuture.failedFuture(compactingError());
+        });
+    }
+
+    /** Fails unless the quota has room for {@code bytes} more, if need be after a compaction. Raises no alarm. */
+    CompletionStage<?> awaitSpace(long bytes) {
+        if (quota.bytes() < 0 || store.dbSizeInUseBytes() + bytes < quota.bytes()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletionStage<Quota.Outcome> space =
+                bytes < quota.bytes() ? quota.awaitSpace(bytes) : CompletableFuture.completedFuture(Quota.Outcome.FULL);
+        return space.thenAccept(outcome -> {
+            if (outcome == Quota.Outcome.OVERLOADED) {
+                throw compactingError();
+            }
+            if (outcome == Quota.Outcome.FULL) {
+                throw StoreLimits.STORE_BYTES.full(quota.bytes() + " bytes (--quota-backend-bytes)");
             }
         });
+    }
+
+    private ReplicaException compactingError() {
+        StoreLimits.WRITES_AWAITING_SPACE.count();
+        return refusals.record(new ReplicaException(
+                ReplicaException.Reason.OVERLOADED, true, "the store is at its quota and is still compacting history"));
+    }
+
+    ReplicaException tooLargeError() {
+        return refusals.record(new ReplicaException(
+                ReplicaException.Reason.TOO_LARGE,
+                true,
+                "the request is larger than " + maxRequestBytes + " bytes (--max-request-bytes)"));
+    }
+
+    IndexAdmission indexAdmission() {
+        return indexAdmission;
     }
 
     private CompletionStage<KvResult> proposeAdmitted(Caller caller, KvCommand.Kind kind, MessageLite request) {

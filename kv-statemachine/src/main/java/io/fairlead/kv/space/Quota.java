@@ -132,10 +132,14 @@ public final class Quota implements AutoCloseable {
 
     /** Waits until there is space for a request that was not admitted, or until it is clear that there will be none. */
     public CompletionStage<Outcome> awaitSpace(MessageLite request) {
+        return awaitSpace(cost(request));
+    }
+
+    /** Like {@link #awaitSpace(MessageLite)}, for writes that add {@code cost} bytes together. */
+    public CompletionStage<Outcome> awaitSpace(long cost) {
         if (compaction == null) {
             return CompletableFuture.completedFuture(Outcome.FULL);
         }
-        long cost = cost(request);
         if (waitingBytes.getAndAdd(cost) > MAX_WAITING_BYTES) {
             waitingBytes.addAndGet(-cost);
             return CompletableFuture.completedFuture(Outcome.OVERLOADED);
