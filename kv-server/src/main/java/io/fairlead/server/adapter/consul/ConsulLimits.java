@@ -16,7 +16,7 @@ final class ConsulLimits {
     static final Limit READ = GROUP.variable(
             "consul_txn_read_bytes",
             "Size of the keys, values and locks that a transaction or a recursive delete reads or returns",
-            "1/32 of the heap, at about 400 bytes per key in addition to its size",
+            "1/32 of the heap, at about 400 bytes per key in addition to its size; at most 8 MiB of stored keys in a transaction that writes",
             "The request is rejected. `?recurse` and `?keys` read any amount.");
     static final Limit SESSION_TTL =
             GROUP.number("consul_session_ttl_seconds", "TTL of a session, if it has one", 86_400, "s");

@@ -34,10 +34,10 @@ public final class ConsulRoutes {
     public void addTo(WebRoutes table) {
         WebRoutes routes = table.with(ConsulResponses.POLICY);
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
-        new AgentRoutes(registry, new ServiceIdIndex(registry)).addTo(routes);
+        new AgentRoutes(registry, new ServiceIdIndex(registry, replica.memory())).addTo(routes);
         new ConsulCatalogRoutes(registry, blockingQueries, new CatalogResponseCache(replica.memory())).addTo(routes);
         KvTxnExecutor keys = new KvTxnExecutor(replica, layout);
-        new KvImportRoutes(keys).addTo(routes);
+        new KvImportRoutes(replica, keys).addTo(routes);
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);
         new KvRoutes(keys, layout, reads).addTo(routes);
         new SessionRoutes(new ConsulSessionStore(replica, layout), reads).addTo(routes);

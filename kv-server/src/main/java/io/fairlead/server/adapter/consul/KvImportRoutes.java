@@ -1,21 +1,23 @@
 package io.fairlead.server.adapter.consul;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.server.api.http.BatchedImport;
 import io.fairlead.server.api.http.ImportReport;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
-import java.util.ArrayList;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.WritePlan;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Imports the output of {@code consul kv export}. Reports what would change, and writes only with {@code ?apply}. */
-record KvImportRoutes(KvTxnExecutor executor) {
-    private static final int BATCH_KEYS = 100;
-    private static final int BATCH_BYTES = 256 << 10;
+record KvImportRoutes(Replica replica, KvTxnExecutor executor) {
+    private static final int BATCH_BYTES = 512 << 10;
 
     void addTo(WebRoutes routes) {
         routes.add("POST", ConsulRoutes.ROOT + "/import", ConsulResponses.withJsonBody(this::importKeys));
@@ -25,13 +27,20 @@ record KvImportRoutes(KvTxnExecutor executor) {
         List<KvOperation> operations = parseExport(JsonBody.parse(request.body()));
         boolean applies = request.query().isEnabled("apply");
         ImportReport report = new ImportReport();
-        // Every batch is read before the first is written, so that a missing permission or a limit changes nothing.
-        return inBatches(
-                        operations,
-                        batch -> executor.read(request.caller(), batch, snapshot -> compare(batch, snapshot, report)))
-                .thenCompose(any ->
-                        inBatches(applies ? operations : List.of(), batch -> executor.write(request.caller(), batch)))
-                .thenApply(any -> report.toResponse(applies));
+        // A write names its key in several companion records.
+        BatchedImport<KvOperation> batches = new BatchedImport<>(
+                operations,
+                KvOperation::key,
+                operation -> operation.value().size() + 16L * operation.key().length(),
+                Math.min(BATCH_BYTES, replica.maxRequestBytes() / 3));
+        WritePlan plan = new WritePlan(replica, request.caller());
+        Function<List<KvOperation>, CompletionStage<?>> check =
+                batch -> executor.plan(plan, batch, snapshot -> compare(batch, snapshot, report));
+        // A key that already has the value is not written, so an interrupted import can be repeated.
+        CompletionStage<?> done = applies
+                ? batches.write(plan, check, batch -> executor.write(plan.caller(), batch))
+                : batches.forEach(check);
+        return done.thenApply(any -> report.toResponse(applies));
     }
 
     private static void compare(List<KvOperation> operations, ConsulKvSnapshot snapshot, ImportReport report) {
@@ -49,28 +58,16 @@ record KvImportRoutes(KvTxnExecutor executor) {
             throw new WebException(
                     400, "invalid Consul export: expected a JSON array of objects with key, flags and value");
         }
-        List<KvOperation> operations = new ArrayList<>();
+        // The last entry of a key replaces earlier ones, so that the key counts only once toward a quota.
+        Map<String, KvOperation> operations = new LinkedHashMap<>();
+        int number = 0;
         for (JsonBody one : export.elements()) {
+            number++;
             if (one.get("Key").text().isEmpty()) {
-                throw new WebException(400, "entry " + (operations.size() + 1) + " of the export has no key");
+                throw new WebException(400, "entry " + number + " of the export has no key");
             }
-            operations.add(KvRoutes.parseOperation("set", one));
+            operations.put(one.get("Key").text(), KvRoutes.parseOperation("set", one));
         }
-        return operations;
-    }
-
-    /** A key that already has the value is not written, so an interrupted import can be repeated. */
-    private static CompletionStage<?> inBatches(
-            List<KvOperation> operations, Function<List<KvOperation>, CompletionStage<?>> action) {
-        int count = 0;
-        for (int bytes = 0; count < Math.min(BATCH_KEYS, operations.size()) && bytes < BATCH_BYTES; count++) {
-            // A write names its key in several companion records.
-            bytes += operations.get(count).value().size()
-                    + 16 * operations.get(count).key().length();
-        }
-        List<KvOperation> rest = operations.subList(count, operations.size());
-        return operations.isEmpty()
-                ? completedFuture(true)
-                : action.apply(operations.subList(0, count)).thenCompose(done -> inBatches(rest, action));
+        return List.copyOf(operations.values());
     }
 }

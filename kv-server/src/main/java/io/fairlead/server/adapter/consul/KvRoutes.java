@@ -310,6 +310,6 @@ final class KvRoutes {
                     json.writeNullField("Errors");
                     json.writeEndObject();
                 }));
-        return WebResponse.of(200, WebResponse.JSON, whole.toWholeBody());
+        return WebResponse.of(200, WebResponse.JSON, outcome.isReserved() ? whole.toWholeBody() : whole.toBody());
     }
 }

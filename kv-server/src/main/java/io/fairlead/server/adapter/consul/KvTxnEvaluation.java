@@ -58,7 +58,7 @@ final class KvTxnEvaluation {
     }
 
     KvTxnResult result() {
-        return new KvTxnResult(results, failures, 0);
+        return new KvTxnResult(results, failures, 0, true);
     }
 
     Set<Compare> compares() {

@@ -8,20 +8,21 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
-import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.replica.WritePlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,11 +47,22 @@ final class KvTxnExecutor {
         this.layout = layout;
     }
 
-    /** Passes a linearizable snapshot of the operations' keys to {@code use}. The caller needs permission to execute them. */
-    CompletionStage<?> read(Caller caller, List<KvOperation> operations, Consumer<ConsulKvSnapshot> use) {
+    /** Adds the write of operations without conditions to a plan, and passes a linearizable snapshot of their keys to {@code use}. */
+    CompletionStage<?> plan(WritePlan plan, List<KvOperation> operations, Consumer<ConsulKvSnapshot> use) {
         TxnMemory memory = new TxnMemory(replica.memory());
-        return read(caller, operations, Freshness.LINEARIZABLE, memory)
-                .thenAccept(use)
+        return read(plan.caller(), operations, Freshness.LINEARIZABLE, memory)
+                .thenComposeAsync(
+                        snapshot -> {
+                            use.accept(snapshot);
+                            KvTxnEvaluation evaluation =
+                                    new KvTxnEvaluation(layout, snapshot, operations, key -> false, memory);
+                            boolean isUpgraded = replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
+                            KvTxnTranslator writes =
+                                    new KvTxnTranslator(layout, snapshot, operations, evaluation, isUpgraded, false);
+                            TxnRequest txn = writes.isEmpty() ? TxnRequest.getDefaultInstance() : writes.txn();
+                            return plan.add(List.of(toWrite(operations, txn)));
+                        },
+                        memory::execute)
                 .whenComplete((any, failure) -> memory.close());
     }
 
@@ -140,22 +152,16 @@ final class KvTxnExecutor {
         if (writes.isEmpty()) {
             return completedFuture(Optional.of(evaluation.result()));
         }
-        List<RequestOp> reads = returnsResults
-                ? ConsulKvSnapshot.requiredRanges(layout, operations).stream()
-                        .map(KvTxnExecutor::rangeOp)
-                        .toList()
-                : List.of();
-        TxnRequest txn = writes.txn();
-        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder()
-                .setTxn(txn.toBuilder().clearSuccess().addAllSuccess(reads).addAllSuccess(txn.getSuccessList()))
-                .setIgnoresQuota(operations.stream().noneMatch(KvOperation::addsData));
-        // The read has checked all permissions. These are checked again at commit, instead of those on companion
-        // records.
-        operations.stream()
-                .filter(operation -> !operation.isRead())
-                .flatMap(operation -> layout.valueRanges(operation.key(), operation.isTreeOperation()).stream())
-                .forEach(range -> write.addPermissionKeys(ConsulKvSnapshot.startOf(range)));
-        return AtomicWrites.execute(replica, effectiveCaller(caller, write.build(), isUpgraded), write.build())
+        TxnRequest.Builder txn = writes.txn().toBuilder();
+        if (returnsResults) {
+            memory.checkReadAtCommit();
+            txn.clearSuccess();
+            ConsulKvSnapshot.requiredRanges(layout, operations).forEach(range -> txn.addSuccess(rangeOp(range)));
+            txn.addAllSuccess(writes.txn().getSuccessList())
+                    .addAllCompare(repeatedTreesUnchanged(operations, snapshot));
+        }
+        AtomicWriteRequest write = toWrite(operations, txn.build());
+        return AtomicWrites.execute(replica, effectiveCaller(caller, write, isUpgraded), write)
                 .thenApplyAsync(
                         response -> !response.getSucceeded()
                                 ? Optional.empty()
@@ -164,6 +170,33 @@ final class KvTxnExecutor {
                                                 ? resultAtCommit(operations, snapshot, response, memory)
                                                 : evaluation.result()),
                         memory::execute);
+    }
+
+    /** A tree that is returned more than once must not grow before the commit, because its results would multiply. */
+    private List<Compare> repeatedTreesUnchanged(List<KvOperation> operations, ConsulKvSnapshot snapshot) {
+        List<String> trees = operations.stream()
+                .filter(operation -> operation.isTreeOperation() && operation.isRead())
+                .map(KvOperation::key)
+                .toList();
+        return trees.stream()
+                .filter(tree -> trees.stream().filter(tree::startsWith).count() > 1)
+                .distinct()
+                .flatMap(tree -> layout.valueRanges(tree, true).stream())
+                .map(range -> StoreOps.unchangedSince(range, snapshot.revision()))
+                .toList();
+    }
+
+    private AtomicWriteRequest toWrite(List<KvOperation> operations, TxnRequest txn) {
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder()
+                .setTxn(txn)
+                .setIgnoresQuota(operations.stream().noneMatch(KvOperation::addsData));
+        // The read has checked all permissions. These are checked again at commit, instead of those on companion
+        // records.
+        operations.stream()
+                .filter(operation -> !operation.isRead())
+                .flatMap(operation -> layout.valueRanges(operation.key(), operation.isTreeOperation()).stream())
+                .forEach(range -> write.addPermissionKeys(ConsulKvSnapshot.startOf(range)));
+        return write.build();
     }
 
     /** Members of the previous release ignore the permission keys, and would deny a user the companion records. */
@@ -185,13 +218,8 @@ final class KvTxnExecutor {
         // A key that changed since the snapshot is written even if it now has the operation's value.
         Predicate<String> isRewritten =
                 key -> before.modRevision(layout.storeKey(key)) != snapshot.modRevision(layout.storeKey(key));
-        try {
-            return new KvTxnEvaluation(layout, before, operations, isRewritten, memory)
-                    .result()
-                    .withRevision(revision);
-        } catch (LimitExceededException e) {
-            // The keys have grown since they were read. A refusal would tell the client that nothing was written.
-            throw new WebException(500, "the transaction was applied, but its results are lost: " + e.getMessage());
-        }
+        memory.markCommitted();
+        KvTxnResult result = new KvTxnEvaluation(layout, before, operations, isRewritten, memory).result();
+        return new KvTxnResult(result.results(), result.failures(), revision, memory.isReserved());
     }
 }

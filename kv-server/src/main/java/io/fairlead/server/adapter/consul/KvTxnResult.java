@@ -8,8 +8,9 @@ import java.util.List;
  * @param results the keys to return, in order, with or without their values
  * @param failures the failed operations; if there are any, nothing was changed
  * @param revision the commit revision; 0 if nothing was written
+ * @param isReserved whether there is memory to render all results at once
  */
-record KvTxnResult(List<KeyResult> results, List<Failure> failures, long revision) {
+record KvTxnResult(List<KeyResult> results, List<Failure> failures, long revision, boolean isReserved) {
     /** A key as an operation read or wrote it. */
     record KeyResult(KeyState key, boolean hasValue) {}
 
@@ -18,9 +19,5 @@ record KvTxnResult(List<KeyResult> results, List<Failure> failures, long revisio
 
     boolean isFailed() {
         return !failures.isEmpty();
-    }
-
-    KvTxnResult withRevision(long commitRevision) {
-        return new KvTxnResult(results, failures, commitRevision);
     }
 }

@@ -2,6 +2,8 @@ package io.fairlead.server.adapter.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.server.limits.BudgetedCache;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -12,6 +14,7 @@ import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -27,19 +30,32 @@ final class ServiceIdIndex {
     private static final String CHECK_ID_PREFIX = "service:";
     private static final int MAX_INLINE_INSTANCES = 200;
 
+    /** A map entry, its share of the table, and a string or an instance key, without their characters. */
+    private static final int ENTRY_BYTES = 96;
+
+    private static final String INDEX = "index";
+    private static final IdMaps EMPTY = new IdMaps(-1, Map.of(), Map.of());
+
     private final Registry registry;
+
     /** The last index that was built. It may be older than the registry, so what it finds is verified. */
-    private volatile IdMaps lastIndex = new IdMaps(-1, Map.of(), Map.of());
+    private final BudgetedCache<String, IdMaps> lastIndex;
 
-    /** The last rebuild, which concurrent requests share. Guarded by this. */
-    private CompletableFuture<?> rebuild = completedFuture(true);
+    /** The rebuild in progress, which concurrent requests share. Guarded by this. */
+    private @Nullable CompletableFuture<IdMaps> rebuild;
 
-    /** The service and check IDs of one registry snapshot. */
-    private record IdMaps(
-            long revision, Map<String, RegisteredInstance> services, Map<String, RegisteredInstance> checks) {}
+    /** The service and check IDs of one registry snapshot. They do not keep its instances in memory. */
+    private record IdMaps(long revision, Map<String, InstanceKey> services, Map<String, InstanceKey> checks) {
+        long heapBytes() {
+            return Stream.concat(services.keySet().stream(), checks.keySet().stream())
+                    .mapToLong(id -> ENTRY_BYTES + id.length())
+                    .sum();
+        }
+    }
 
-    ServiceIdIndex(Registry registry) {
+    ServiceIdIndex(Registry registry, MemoryBudget memory) {
         this.registry = registry;
+        this.lastIndex = new BudgetedCache<>(memory);
     }
 
     /** A service by its id; null if there is none. */
@@ -53,48 +69,67 @@ final class ServiceIdIndex {
     }
 
     private CompletionStage<@Nullable RegisteredInstance> find(
-            Caller caller, Function<IdMaps, @Nullable RegisteredInstance> lookup) {
+            Caller caller, Function<IdMaps, @Nullable InstanceKey> lookup) {
         return registry.snapshot(
                         caller,
                         InstanceKey.ofGroup(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP),
                         Freshness.LINEARIZABLE)
-                .thenCompose(directory -> find(directory, lookup));
+                .thenCompose(
+                        directory -> find(directory, Objects.requireNonNullElse(lastIndex.get(INDEX), EMPTY), lookup));
     }
 
     private CompletionStage<@Nullable RegisteredInstance> find(
-            RegistrySnapshot directory, Function<IdMaps, @Nullable RegisteredInstance> lookup) {
-        IdMaps index = lastIndex;
-        RegisteredInstance known = lookup.apply(index);
-        if (index.revision >= directory.revision()) {
-            return CompletableFuture.<@Nullable RegisteredInstance>completedFuture(known);
-        }
-        RegisteredInstance current =
-                known == null ? null : directory.find(known.instance().key());
+            RegistrySnapshot directory, IdMaps index, Function<IdMaps, @Nullable InstanceKey> lookup) {
+        InstanceKey known = lookup.apply(index);
+        RegisteredInstance current = known == null ? null : directory.find(known);
         if (current != null && lookup.apply(indexOf(0, Stream.of(current))) != null) {
             return CompletableFuture.<@Nullable RegisteredInstance>completedFuture(current);
         }
-        return rebuild(directory).thenCompose(any -> find(directory, lookup));
+        if (index.revision >= directory.revision()) {
+            return CompletableFuture.<@Nullable RegisteredInstance>completedFuture(
+                    known == null ? null : registry.peek(known));
+        }
+        return rebuild(directory).thenCompose(newer -> find(directory, newer, lookup));
     }
 
-    private synchronized CompletionStage<?> rebuild(RegistrySnapshot directory) {
-        if (rebuild.isDone() && lastIndex.revision < directory.revision()) {
-            boolean isSmall = directory.instances().limit(MAX_INLINE_INSTANCES).count() < MAX_INLINE_INSTANCES;
-            rebuild = CompletableFuture.runAsync(
-                    () -> lastIndex = indexOf(directory.revision(), directory.instances()),
-                    isSmall ? Runnable::run : WorkerPools.RENDER);
+    private synchronized CompletionStage<IdMaps> rebuild(RegistrySnapshot directory) {
+        if (rebuild != null) {
+            return rebuild;
         }
+        if (directory.instances().limit(MAX_INLINE_INSTANCES).count() < MAX_INLINE_INSTANCES) {
+            return completedFuture(build(directory));
+        }
+        rebuild = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return build(directory);
+                    } finally {
+                        endRebuild();
+                    }
+                },
+                WorkerPools.RENDER);
         return rebuild;
     }
 
+    private synchronized void endRebuild() {
+        rebuild = null;
+    }
+
+    private IdMaps build(RegistrySnapshot directory) {
+        IdMaps index = indexOf(directory.revision(), directory.instances());
+        lastIndex.put(INDEX, index, index.heapBytes());
+        return index;
+    }
+
     private static IdMaps indexOf(long revision, Stream<RegisteredInstance> instances) {
-        Map<String, RegisteredInstance> services = new HashMap<>();
-        Map<String, RegisteredInstance> checks = new HashMap<>();
+        Map<String, InstanceKey> services = new HashMap<>();
+        Map<String, InstanceKey> checks = new HashMap<>();
         instances.filter(ServiceIdIndex::isVisible).forEach(registered -> {
-            Instance instance = registered.instance();
-            services.put(instance.id(), registered);
-            checks.put(CHECK_ID_PREFIX + instance.id(), registered);
+            InstanceKey key = registered.instance().key();
+            services.put(key.id(), key);
+            checks.put(CHECK_ID_PREFIX + key.id(), key);
             for (CheckDefinition check : ConsulMetadata.checks(registered)) {
-                checks.put(check.id(), registered);
+                checks.put(check.id(), key);
             }
         });
         return new IdMaps(revision, services, checks);

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
+import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.limits.MemoryBudget;
@@ -19,10 +20,15 @@ final class TxnMemory implements AutoCloseable {
     /** A transaction up to this size succeeds even if the budget is used up. */
     private static final int UNRESERVED_BYTES = 8 << 10;
 
+    /** The store drops a larger response of a write. The other half is for keys that grow before the commit. */
+    private static final long MAX_READ_AT_COMMIT_BYTES = KvResult.MAX_BODY_BYTES / 2;
+
     private final MemoryBudget.Account account;
     private final long maxBytes;
     private long recordBytes;
     private long resultBytes;
+    private boolean isCommitted;
+    private boolean isReserved = true;
 
     TxnMemory(MemoryBudget budget) {
         account = budget.open(MemoryBudget.Use.RESPONSES);
@@ -54,6 +60,24 @@ final class TxnMemory implements AutoCloseable {
         resultBytes = 0;
     }
 
+    /** Throws unless the transaction's own log entry can return the records. */
+    void checkReadAtCommit() {
+        if (recordBytes > MAX_READ_AT_COMMIT_BYTES) {
+            throw ConsulLimits.READ.tooLarge(LimitGroup.formatBytes(MAX_READ_AT_COMMIT_BYTES)
+                    + " in a transaction that writes; use fewer keys at a time");
+        }
+    }
+
+    /** From now on nothing is refused, because a refusal would tell the client that nothing was written. */
+    void markCommitted() {
+        isCommitted = true;
+    }
+
+    /** False if the keys have outgrown the available memory since they were read. The results must then be streamed. */
+    boolean isReserved() {
+        return isReserved;
+    }
+
     /** Runs work on this data: at once if it is small, otherwise off the threads that others share. */
     void execute(Runnable work) {
         if (account.bytes() <= (long) COPIES * MemoryBudget.SMALL_BYTES) {
@@ -65,12 +89,14 @@ final class TxnMemory implements AutoCloseable {
 
     private void reserve() {
         long bytes = Math.max(recordBytes, resultBytes);
-        if (bytes > maxBytes) {
+        long missing = bytes > UNRESERVED_BYTES ? bytes * COPIES - account.bytes() : 0;
+        if (isCommitted) {
+            isReserved = isReserved && bytes <= maxBytes && (missing <= 0 || account.tryReserve(missing));
+        } else if (bytes > maxBytes) {
             throw ConsulLimits.READ.tooLarge(
                     LimitGroup.formatBytes(maxBytes >> 10 << 10) + "; use fewer keys at a time");
-        }
-        if (bytes > UNRESERVED_BYTES && bytes * COPIES > account.bytes()) {
-            account.reserve(bytes * COPIES - account.bytes());
+        } else if (missing > 0) {
+            account.reserve(missing);
         }
     }
 
