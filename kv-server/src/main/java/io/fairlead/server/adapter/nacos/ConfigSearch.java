@@ -15,6 +15,7 @@ import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** Searches the documents of a namespace by name and group. A page includes content, so it is streamed. */
@@ -25,15 +26,20 @@ record ConfigSearch(ConfigCenter center) {
     CompletionStage<WebResponse> search(NacosHttpRequest request) {
         Predicate<String> name = wildcard(request.param("dataId"));
         Predicate<String> group = wildcard(request.param("group"));
-        return center.list(request.caller(), new DocumentScope(request.namespace(), Optional.empty(), Optional.empty()))
-                .thenCompose(listing -> NacosCatalog.scan(
-                        listing.documents().size(),
-                        () -> listing.documents().stream()
-                                .map(DocumentSnapshot::id)
-                                .filter(id -> name.test(id.name()) && group.test(id.group()))
-                                .toList()))
-                .thenCompose(found -> {
-                    List<DocumentId> page = request.page(found);
+        long skipped = (request.pageNumber() - 1) * request.pageSize();
+        long end = skipped + request.pageSize();
+        AtomicInteger found = new AtomicInteger();
+        // All matches are counted, but only those of the page are kept.
+        return center.list(
+                        request.caller(),
+                        new DocumentScope(request.namespace(), Optional.empty(), Optional.empty()),
+                        id -> name.test(id.name())
+                                && group.test(id.group())
+                                && found.incrementAndGet() > skipped
+                                && found.get() <= end)
+                .thenCompose(documents -> {
+                    List<DocumentId> page =
+                            documents.stream().map(DocumentSnapshot::id).toList();
                     long keptBytes = page.stream()
                             .mapToLong(id -> 192
                                     + 2L
@@ -45,7 +51,7 @@ record ConfigSearch(ConfigCenter center) {
                         request.caller().reserveForWait(keptBytes);
                     }
                     String head =
-                            NacosConfigRoutes.pageHead(request, found.size()).toString();
+                            NacosConfigRoutes.pageHead(request, found.get()).toString();
                     return new Page(center, head, page)
                             .toBody()
                             .thenApply(body -> WebResponse.of(200, NacosHttpApi.JSON, body));

@@ -48,7 +48,7 @@ final class ExportZipParser {
      * @param position the index of its file in the archive
      * @param type the type that the export states; empty if none
      */
-    record Item(int position, DocumentId id, String type, String md5) {}
+    record Item(int position, DocumentId id, String type, String md5, int length) {}
 
     ExportZipParser(byte[] archive) {
         zip = new ZipInputStream(new ByteArrayInputStream(archive));
@@ -86,13 +86,15 @@ final class ExportZipParser {
             } else if (parts.length >= 2 && !last.matches("\\._.*|\\.DS_Store|\\.meta\\.yml|")) {
                 DocumentId id = new DocumentId(namespace, parts[parts.length - 2], last);
                 items.remove(id);
+                String text = readText(id);
                 items.put(
                         id,
                         new Item(
                                 position,
                                 id,
                                 "",
-                                DocumentDraft.of(ContentType.TEXT, readText(id)).md5()));
+                                DocumentDraft.of(ContentType.TEXT, text).md5(),
+                                text.length()));
             } else {
                 unpackedBytes += zip.skip(NacosLimits.IMPORT_BYTES.max() - unpackedBytes + 1);
                 NacosLimits.IMPORT_BYTES.check(unpackedBytes);
@@ -106,17 +108,18 @@ final class ExportZipParser {
                         item.position,
                         item.id,
                         types.getOrDefault(item.id.group() + "/" + item.id.name(), ""),
-                        item.md5))
+                        item.md5,
+                        item.length))
                 .toList();
     }
 
     /** Unpacks a document that {@link #parse} has listed. It must follow the one that was unpacked before. Slow. */
-    DocumentDraft draft(Item item) {
+    String read(Item item) {
         try {
             while (position < item.position) {
                 nextEntry();
             }
-            return NacosConfigService.draft(item.id, item.type, readText(item.id));
+            return readText(item.id);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

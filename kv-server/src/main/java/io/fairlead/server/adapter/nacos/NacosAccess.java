@@ -2,12 +2,15 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -21,6 +24,15 @@ record NacosAccess(Replica replica) {
         return replica.allows(caller, need)
                 ? completedFuture(true)
                 : replica.read(caller, need, Freshness.LOCAL, Length.SHORT, store -> true);
+    }
+
+    /** Fails unless the caller may write a key of the store. */
+    CompletionStage<Boolean> requireWrite(Caller caller, String key) {
+        return require(
+                caller,
+                Need.of(TxnRequest.newBuilder()
+                        .addSuccess(StoreOps.put(key, ByteString.EMPTY, 0))
+                        .build()));
     }
 
     /** Runs a parser on a thread that suits the size of its input. */

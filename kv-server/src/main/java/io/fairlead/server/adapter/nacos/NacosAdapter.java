@@ -8,6 +8,7 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.release.ReleaseService;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -38,7 +39,7 @@ public final class NacosAdapter {
         grpcService = new NacosRpcs(
                 access,
                 replica.memory(),
-                new NamingRpcHandler(catalog, subscribers),
+                new NamingRpcHandler(replica, catalog, subscribers),
                 new ConfigRpcHandler(documents, listeners),
                 () -> replica.standing().hasLeader());
         worker.schedule(TICK_NANOS, this::tick);
@@ -48,10 +49,11 @@ public final class NacosAdapter {
     public void addTo(Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
         grpcService.addTo(rpcs);
         NacosHttpApi api = new NacosHttpApi(routes, new BasicAuthenticator(authenticator), access, false);
-        ZipImporter imports = new ZipImporter(documents.center(), access, replica.memory());
+        ZipImporter imports =
+                new ZipImporter(documents, new ReleaseService(replica, catalog.registry(), documents.center()), access);
         imports.addTo(routes);
-        new NacosInstanceRoutes(catalog.registry(), catalog, pushes).addTo(api);
-        new NacosServiceRoutes(catalog, subscribers).addTo(api);
+        new NacosInstanceRoutes(catalog.registry(), catalog, pushes, access).addTo(api);
+        new NacosServiceRoutes(catalog, subscribers, access).addTo(api);
         new NacosConfigRoutes(documents, imports).addTo(api);
         new LongPollHandler(listeners).addTo(api);
         new NacosServerRoutes(replica, catalog, documents.center(), tokenTtl).addTo(api);

@@ -115,11 +115,14 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
     }
 
     /** Nacos accepts any content, so an unknown type or invalid syntax falls back to plain text. */
-    static DocumentDraft draft(DocumentId id, String type, String content) {
+    DocumentDraft draft(DocumentId id, String type, String content) {
         try {
-            return DocumentDraft.of(
+            return center.validate(
                     type.isEmpty() ? ContentType.fromDocumentName(id.name()) : ContentType.fromName(type), content);
         } catch (ConfigException | LimitExceededException e) {
+            if (e instanceof LimitExceededException exceeded && exceeded.isTemporary()) {
+                throw e;
+            }
             return DocumentDraft.of(ContentType.TEXT, content);
         }
     }

@@ -3,13 +3,16 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Nacos HTTP routes for instances, both ephemeral (kept alive by heartbeats) and persistent. */
-record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushService pushes) {
+record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushService pushes, NacosAccess access) {
     private static final int CODE_OK = 10200;
     private static final int CODE_NOT_FOUND = 20404;
     private static final int CODE_NOT_FOUND_V3 = 21003;
@@ -43,6 +46,24 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     /** Builds an instance from the request parameters, with {@code known} supplying the defaults. */
     private static Instance parseInstance(NacosHttpRequest request, ObjectNode known) {
+        if (!request.longParam("metadata").isEmpty()) {
+            known.set("metadata", request.objectParam("metadata"));
+        }
+        return parseShortParams(request, known);
+    }
+
+    /** The instance that a request names. It lacks the metadata, which is parsed only for a caller with permission. */
+    private static Instance parseAddress(NacosHttpRequest request) {
+        return parseShortParams(request, NacosHttpApi.object());
+    }
+
+    private CompletionStage<Instance> parseIfWritable(NacosHttpRequest request, InstanceKey key) {
+        return access.requireWrite(request.caller(), new String(key.storeKeyBytes(), StandardCharsets.UTF_8))
+                .thenCompose(allowed -> NacosAccess.parse(
+                        request.longParam("metadata").length(), () -> parseInstance(request, NacosHttpApi.object())));
+    }
+
+    private static Instance parseShortParams(NacosHttpRequest request, ObjectNode known) {
         for (String name : List.of("ip", "port")) {
             if (!known.has(name)) {
                 known.put(name, request.requiredParam(name));
@@ -64,27 +85,22 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         if (!request.param("weight").isEmpty()) {
             known.put("weight", request.doubleParam("weight"));
         }
-        if (!request.longParam("metadata").isEmpty()) {
-            known.set("metadata", request.objectParam("metadata"));
-        }
         return NacosInstanceMapper.fromJson(request.service(), known);
     }
 
     private CompletionStage<String> register(NacosHttpRequest request) {
-        Instance instance = parseInstance(request, NacosHttpApi.object());
-        return registry.register(
+        return parseIfWritable(request, parseAddress(request).key())
+                .thenCompose(instance -> registry.register(
                         request.caller(),
                         request.param("ephemeral").equalsIgnoreCase("false")
                                 ? instance
-                                : NacosInstanceMapper.withHeartbeatTtl(instance))
+                                : NacosInstanceMapper.withHeartbeatTtl(instance)))
                 .thenApply(any -> "ok");
     }
 
     private CompletionStage<WebResponse> registerOrHeartbeat(NacosHttpRequest request) {
         CompletionStage<Boolean> done = request.booleanParam("heartBeat")
-                ? registry.renew(
-                        request.caller(),
-                        parseInstance(request, NacosHttpApi.object()).key())
+                ? registry.renew(request.caller(), parseAddress(request).key())
                 : register(request).thenApply(any -> true);
         return done.thenApply(exists -> NacosHttpApi.jsonResponse(
                 exists
@@ -94,7 +110,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     /** Finds an instance by its address, whichever protocol registered it. */
     private CompletionStage<Optional<RegisteredInstance>> find(NacosHttpRequest request, Freshness freshness) {
-        Instance wanted = parseInstance(request, NacosHttpApi.object());
+        Instance wanted = parseAddress(request);
         return registry.snapshot(request.caller(), request.service().range(), freshness)
                 .thenCompose(snapshot -> {
                     RegisteredInstance exact = snapshot.find(wanted.key());
@@ -129,11 +145,12 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     private CompletionStage<String> update(NacosHttpRequest request) {
         return findOrThrow(request, Freshness.LINEARIZABLE)
-                .thenCompose(found -> registry.change(
-                        request.caller(),
-                        found.instance().key(),
-                        "updated through the Nacos API",
-                        old -> applyUpdate(old, request)))
+                .thenCompose(found -> parseIfWritable(request, found.instance().key())
+                        .thenCompose(requested -> registry.change(
+                                request.caller(),
+                                found.instance().key(),
+                                "updated through the Nacos API",
+                                old -> applyUpdate(old, requested, request))))
                 .thenApply(changed -> {
                     if (changed == null) {
                         throw new WebException(404, "no matched ip found!");
@@ -146,8 +163,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
      * As in Nacos 2, weight, metadata and {@code enabled} override what the client reports; health is set on the
      * instance itself.
      */
-    private static Instance applyUpdate(Instance old, NacosHttpRequest request) {
-        Instance requested = parseInstance(request, NacosHttpApi.object());
+    private static Instance applyUpdate(Instance old, Instance requested, NacosHttpRequest request) {
         Instance updated = old;
         InstanceStatus reportedStatus = old.withoutOverrides().status();
         if (!request.param("healthy").isEmpty() && reportedStatus != InstanceStatus.OUT_OF_SERVICE) {
@@ -177,7 +193,14 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     /** The first heartbeat carries the full instance, and re-registers it if it has expired. */
     private CompletionStage<ObjectNode> heartbeat(NacosHttpRequest request) {
-        ObjectNode beat = request.objectParam("beat");
+        // Only the beat names the instance, but the response needs this permission.
+        return access.require(request.caller(), Need.reading(request.service().range()))
+                .thenCompose(allowed ->
+                        NacosAccess.parse(request.longParam("beat").length(), () -> request.objectParam("beat")))
+                .thenCompose(beat -> heartbeat(request, beat));
+    }
+
+    private CompletionStage<ObjectNode> heartbeat(NacosHttpRequest request, ObjectNode beat) {
         boolean hasFullInstance = !beat.isEmpty();
         Instance instance = parseInstance(
                 request, beat.put("clusterName", beat.path("cluster").asText("")));

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Nacos HTTP routes for services: listings, metadata and subscribers. */
-record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) {
+record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers, NacosAccess access) {
     void addTo(NacosHttpApi api) {
         String[] service = {"/v1/ns/service", "/v2/ns/service"};
         api.addResultRoutes("POST", this::put, service)
@@ -37,9 +37,12 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) 
             throw new WebException(400, "protectThreshold must be from 0 to 1, not " + threshold);
         }
         ObjectNode json = NacosHttpApi.object().put("name", service.name()).put("protectThreshold", threshold);
-        json.set("metadata", request.objectParam("metadata"));
-        return catalog.metadataStore()
-                .put(request.caller(), ServiceMetadataStore.serviceKey(service.key()), json)
+        String key = ServiceMetadataStore.serviceKey(service.key());
+        return access.requireWrite(request.caller(), key)
+                .thenCompose(allowed -> NacosAccess.parse(
+                        request.longParam("metadata").length(), () -> request.objectParam("metadata")))
+                .thenCompose(
+                        metadata -> catalog.metadataStore().put(request.caller(), key, json.set("metadata", metadata)))
                 .thenApply(any -> "ok");
     }
 

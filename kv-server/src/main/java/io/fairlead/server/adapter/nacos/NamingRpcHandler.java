@@ -5,18 +5,27 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.nacos.ServiceSubscribers.Subscriber;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.ServiceKey;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Handles Nacos naming requests over gRPC. Ephemeral instances and subscriptions are bound to a connection. */
 final class NamingRpcHandler {
@@ -25,11 +34,13 @@ final class NamingRpcHandler {
 
     private static final String CONNECTION = "nacos.connection";
 
+    private final Replica replica;
     private final Registry registry;
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
 
-    NamingRpcHandler(NacosCatalog catalog, ServiceSubscribers subscribers) {
+    NamingRpcHandler(Replica replica, NacosCatalog catalog, ServiceSubscribers subscribers) {
+        this.replica = replica;
         this.registry = catalog.registry();
         this.catalog = catalog;
         this.subscribers = subscribers;
@@ -83,39 +94,72 @@ final class NamingRpcHandler {
                                     connection.id()))
                             .build());
         }
-        Caller caller = request.caller();
-        return connection.update(
-                wanted.values(),
-                () -> registerAllOrNone(connection, caller, wanted.values())
-                        .thenCompose(none -> deregister(
-                                connection,
-                                caller,
-                                connection.instances().keySet().stream()
-                                        .filter(key -> ServiceKey.of(key).equals(service.key())
-                                                && !wanted.containsKey(key)))));
+        return connection.update(wanted.values(), () -> {
+            List<InstanceKey> obsolete = connection.instances().keySet().stream()
+                    .filter(key -> ServiceKey.of(key).equals(service.key()) && !wanted.containsKey(key))
+                    .toList();
+            List<Instance> batch = List.copyOf(wanted.values());
+            if (batch.size() + obsolete.size() <= 1) {
+                return batch.isEmpty()
+                        ? deregister(connection, request.caller(), obsolete.stream())
+                        : register(connection, request.caller(), batch.get(0));
+            }
+            WritePlan plan = new WritePlan(replica, request.caller());
+            return registry.verify(plan, batch, obsolete)
+                    .thenComposeAsync(any -> registerAllOrNone(connection, plan.caller(), batch), WorkerPools.RENDER)
+                    .thenCompose(none -> deregister(connection, plan.caller(), obsolete.stream())
+                            .exceptionallyCompose(failure -> incomplete(
+                                    "all instances were registered, but not all earlier ones were removed", failure)));
+        });
     }
 
-    /** The instances are separate writes. If one is refused, those that the batch has added are removed again. */
-    private CompletionStage<Void> registerAllOrNone(
-            NacosConnection connection, Caller caller, Collection<Instance> batch) {
-        List<InstanceKey> added = batch.stream()
-                .map(Instance::key)
-                .filter(key -> !connection.instances().containsKey(key))
-                .toList();
-        return allOf(batch.stream()
-                        .map(instance -> completedFuture(instance)
-                                .thenCompose(same -> registry.register(caller, same))
-                                .thenAccept(any -> connection.keep(instance))))
-                .exceptionallyCompose(failure -> {
-                    List<InstanceKey> registered = added.stream()
-                            .filter(connection.instances()::containsKey)
-                            .toList();
-                    // As the server, because the refusal may have been the caller's rate limit.
-                    return deregister(connection, Caller.SERVER, registered.stream())
-                            .whenComplete((none, notRemoved) -> registered.forEach(connection::forget))
-                            .handle((none, notRemoved) -> failure)
-                            .thenCompose(CompletableFuture::failedFuture);
-                });
+    private CompletionStage<Void> register(NacosConnection connection, Caller caller, Instance instance) {
+        return completedFuture(instance)
+                .thenCompose(same -> registry.register(caller, same))
+                .thenAccept(any -> connection.keep(instance));
+    }
+
+    /** The instances are separate writes. If one fails although the batch was verified, the others are undone. */
+    private CompletionStage<Void> registerAllOrNone(NacosConnection connection, Caller caller, List<Instance> batch) {
+        Queue<Supplier<CompletionStage<?>>> undo = new ConcurrentLinkedQueue<>();
+        return allOf(batch.stream().map(instance -> {
+                    RegisteredInstance stored = registry.peek(instance.key());
+                    Instance kept = connection.instances().get(instance.key());
+                    return register(connection, caller, instance)
+                            .thenRun(() -> undo.add(() -> restore(connection, instance.key(), stored, kept)));
+                }))
+                .exceptionallyCompose(failure -> allOf(undo.stream().map(Supplier::get))
+                        .exceptionallyCompose(notUndone -> incomplete(
+                                undo.size() + " of " + batch.size()
+                                        + " instances were registered, and not all of them could be restored",
+                                failure))
+                        .thenCompose(none -> CompletableFuture.failedFuture(failure)));
+    }
+
+    /** Acts as the server, because the caller may have lost its permission. */
+    private CompletionStage<?> restore(
+            NacosConnection connection, InstanceKey key, @Nullable RegisteredInstance stored, @Nullable Instance kept) {
+        if (kept == null) {
+            connection.forget(key);
+        } else {
+            connection.keep(kept);
+        }
+        return stored == null
+                ? registry.disconnect(
+                        Caller.SERVER, key, "its batch was refused", found -> isOwnedBy(connection, found))
+                : registry.register(
+                        Caller.SERVER,
+                        key,
+                        found -> found != null && isOwnedBy(connection, found)
+                                ? stored.instance().withoutOverrides()
+                                : null);
+    }
+
+    private static CompletionStage<Void> incomplete(String state, Throwable failure) {
+        return CompletableFuture.failedFuture(new WebException(
+                500,
+                "the request is incomplete: " + state + ". Repeat it. Cause: "
+                        + NacosHttpApi.messageOf(Failures.unwrap(failure))));
     }
 
     private CompletionStage<Void> deregister(NacosConnection connection, Caller caller, Stream<InstanceKey> keys) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.server.api.http.BatchedImport;
 import io.fairlead.server.api.http.ImportReport;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebException;
@@ -14,17 +15,20 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.EditRequest;
+import io.fairlead.server.service.release.Release;
+import io.fairlead.server.service.release.ReleaseService;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -33,8 +37,10 @@ import java.util.stream.Collectors;
  * Publishes the documents parsed by {@link ExportZipParser}. Unchanged ones are skipped, so an interrupted import can be
  * repeated.
  */
-record ZipImporter(ConfigCenter center, NacosAccess access, MemoryBudget memory) {
-    /** The heap of one document while it is unpacked, checked and published. */
+record ZipImporter(NacosConfigService documents, ReleaseService releases, NacosAccess access) {
+    private static final String COMMENT = "imported from Nacos";
+
+    /** The heap of one batch while it is unpacked, checked and published. */
     private static final long WORKING_BYTES = 2 << 20;
 
     private enum Effect {
@@ -101,7 +107,7 @@ record ZipImporter(ConfigCenter center, NacosAccess access, MemoryBudget memory)
     /** Compares an export with a namespace, and runs an action while the memory of the plan is reserved. */
     private <T> CompletionStage<T> withPlan(
             Caller caller, byte[] zip, String namespace, Function<List<Step>, CompletionStage<T>> action) {
-        MemoryBudget.Account account = memory.open(MemoryBudget.Use.RESPONSES);
+        MemoryBudget.Account account = access.replica().memory().open(MemoryBudget.Use.RESPONSES);
         DocumentScope scope = new DocumentScope(namespace, Optional.empty(), Optional.empty());
         return access.require(caller, Need.reading(scope.range()))
                 .thenCompose(any -> {
@@ -117,7 +123,12 @@ record ZipImporter(ConfigCenter center, NacosAccess access, MemoryBudget memory)
                                             * (item.id().group().length()
                                                     + item.id().name().length()))
                             .sum());
-                    return center.list(caller, scope).thenApply(listing -> plan(items, listing.documents()));
+                    Set<DocumentId> ids =
+                            items.stream().map(ExportZipParser.Item::id).collect(Collectors.toSet());
+                    return documents
+                            .center()
+                            .list(caller, scope, ids::contains)
+                            .thenApply(present -> plan(items, present));
                 })
                 .thenCompose(action)
                 .whenComplete((result, failure) -> account.close());
@@ -143,15 +154,47 @@ record ZipImporter(ConfigCenter center, NacosAccess access, MemoryBudget memory)
         OptionalLong expectedVersion = overwrites ? OptionalLong.empty() : OptionalLong.of(0);
         List<Step> changes =
                 steps.stream().filter(step -> step.effect != Effect.SAME).toList();
-        ExportZipParser files = new ExportZipParser(zip);
-        CompletionStage<?> done =
-                center.authorizeEdits(caller, changes.stream().map(Step::id).toList());
-        for (Step step : changes) {
-            done = done.thenCompose(
-                            any -> WorkerPools.costly(NacosLimits.IMPORT_DOCUMENT.max(), () -> files.draft(step.item)))
-                    .thenCompose(draft -> center.publish(
-                            new EditRequest(caller, step.id, "imported from Nacos", expectedVersion), draft));
-        }
-        return done.whenComplete((result, failure) -> files.close());
+        // Content is stored twice, and a character can take six bytes in JSON.
+        BatchedImport<Step> batches = new BatchedImport<>(
+                changes,
+                step -> step.id.group() + "/" + step.id.name(),
+                step -> 2048
+                        + 12L * step.item.length()
+                        + 30L
+                                * (step.id.namespace().length()
+                                        + step.id.group().length()
+                                        + step.id.name().length()),
+                Math.min(WORKING_BYTES, access.replica().maxRequestBytes()));
+        WritePlan plan = new WritePlan(access.replica(), caller);
+        // The archive is unpacked twice, because its documents may not fit into memory together.
+        ExportZipParser checked = new ExportZipParser(zip);
+        ExportZipParser written = new ExportZipParser(zip);
+        return documents
+                .center()
+                .authorizeEdits(caller, changes.stream().map(Step::id).toList())
+                .thenCompose(allowed -> batches.write(
+                        plan,
+                        batch -> unpack(checked, batch, plan.caller(), expectedVersion)
+                                .thenCompose(release -> releases.plan(plan, release)),
+                        batch -> unpack(written, batch, plan.caller(), expectedVersion)
+                                .thenCompose(release -> releases.apply(plan.caller(), release))))
+                .whenComplete((result, failure) -> {
+                    checked.close();
+                    written.close();
+                });
+    }
+
+    private CompletionStage<Release> unpack(
+            ExportZipParser files, List<Step> batch, Caller caller, OptionalLong expectedVersion) {
+        return WorkerPools.costly(
+                NacosLimits.IMPORT_DOCUMENT.max(),
+                () -> new Release(
+                        COMMENT,
+                        List.of(),
+                        batch.stream()
+                                .map(step -> new Release.DocumentUpdate(
+                                        new EditRequest(caller, step.id, COMMENT, expectedVersion),
+                                        documents.draft(step.id, step.item.type(), files.read(step.item))))
+                                .toList()));
     }
 }

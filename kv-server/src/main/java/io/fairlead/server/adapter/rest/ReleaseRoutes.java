@@ -15,7 +15,6 @@ import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.CostlyWork;
-import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.EditRequest;
 import io.fairlead.server.service.registry.Instance;
@@ -69,6 +68,9 @@ public final class ReleaseRoutes {
         return center.authorizeEdits(
                         caller,
                         documents.stream().map(ReleaseRoutes::documentId).toList())
+                .thenCompose(allowed -> bodies.authorizeWrites(
+                        caller,
+                        instances.stream().map(Release.InstanceUpdate::key).toList()))
                 .thenCompose(allowed -> CostlyWork.run(
                         request.body().plain().length,
                         () -> documents.stream()
@@ -160,6 +162,6 @@ public final class ReleaseRoutes {
         OptionalLong expectedVersion =
                 one.has("known") ? OptionalLong.of(one.get("known").asLong()) : OptionalLong.empty();
         return new Release.DocumentUpdate(
-                new EditRequest(caller, id, reason, expectedVersion), DocumentDraft.of(type, content));
+                new EditRequest(caller, id, reason, expectedVersion), center.validate(type, content));
     }
 }

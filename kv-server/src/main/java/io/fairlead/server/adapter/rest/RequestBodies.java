@@ -8,11 +8,13 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.service.configcenter.CostlyWork;
 import io.fairlead.server.service.registry.InstanceKey;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -41,15 +43,20 @@ final class RequestBodies {
         if (request.body().plain().length == 0) {
             return handler.apply(RegistryJson.object());
         }
+        return authorizeWrites(request.caller(), List.of(key)).thenCompose(allowed -> parse(request, handler));
+    }
+
+    /** Fails unless the caller may write the instances. */
+    CompletionStage<?> authorizeWrites(Caller caller, List<InstanceKey> keys) {
         TxnRequest.Builder write = TxnRequest.newBuilder();
-        write.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFrom(key.storeKeyBytes()));
+        keys.forEach(key ->
+                write.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFrom(key.storeKeyBytes())));
         Need need = Need.of(write.build());
         // Only a refusal goes through the replica, which audits it. An allowed request must not count twice toward a
         // rate limit.
-        return replica.allows(request.caller(), need)
-                ? parse(request, handler)
-                : replica.read(request.caller(), need, Freshness.LOCAL, Length.SHORT, store -> true)
-                        .thenCompose(allowed -> parse(request, handler));
+        return replica.allows(caller, need)
+                ? CompletableFuture.completedFuture(true)
+                : replica.read(caller, need, Freshness.LOCAL, Length.SHORT, store -> true);
     }
 
     /** Passes the body to a handler; an empty object if there is no body. */

@@ -1,5 +1,6 @@
 package io.fairlead.server.service.configcenter;
 
+import io.fairlead.server.limits.MemoryBudget;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ public final class ClientVersionTracker {
 
     private final Clock clock;
     private final Map<ClientKey, ClientVersion> entries = new LinkedHashMap<>(16, 0.75f, true);
-    private long bytes;
+    private final MemoryBudget.Account account;
 
     private record ClientKey(DocumentId document, String client, String address) {
         long heapBytes() {
@@ -43,8 +44,17 @@ public final class ClientVersionTracker {
      */
     public record ClientVersion(String client, String address, long version, long atMillis) {}
 
-    ClientVersionTracker(Clock clock) {
+    ClientVersionTracker(Clock clock, MemoryBudget memory) {
         this.clock = clock;
+        // A reservation for a cache evicts nothing, so the eviction may take the lock that recordRead holds.
+        this.account = memory.open(MemoryBudget.Use.CACHES, this::clear);
+    }
+
+    private void clear() {
+        synchronized (entries) {
+            entries.clear();
+            account.release(account.bytes());
+        }
     }
 
     /** Records that a client received a version or already has it. */
@@ -54,13 +64,17 @@ public final class ClientVersionTracker {
                 : client.name().substring(0, MAX_NAME_LENGTH);
         ClientKey key = new ClientKey(document, name, client.address());
         synchronized (entries) {
-            if (entries.put(key, new ClientVersion(name, client.address(), version, clock.millis())) == null) {
-                bytes += key.heapBytes();
+            if (entries.put(key, new ClientVersion(name, client.address(), version, clock.millis())) != null) {
+                return;
             }
-            while (ConfigLimits.TRACKED_CLIENTS.isExceededBy(bytes)) {
+            while (ConfigLimits.TRACKED_CLIENTS.isExceededBy(account.bytes() + key.heapBytes())
+                    || !account.tryReserve(key.heapBytes())) {
                 ClientKey eldest = entries.keySet().iterator().next();
                 entries.remove(eldest);
-                bytes -= eldest.heapBytes();
+                if (entries.isEmpty()) {
+                    return;
+                }
+                account.release(eldest.heapBytes());
             }
         }
     }

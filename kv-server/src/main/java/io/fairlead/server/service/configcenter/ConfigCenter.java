@@ -2,8 +2,10 @@ package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LongPoll;
 import io.fairlead.server.replica.OptimisticUpdate;
@@ -14,10 +16,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Stores configuration documents with their version history. Each change is one compare-and-swap transaction: if two
@@ -35,13 +39,14 @@ public final class ConfigCenter {
     private final Replica replica;
     private final DocumentCache cache;
     private final DocumentStore documents;
-    private final ClientVersionTracker versionTracker = new ClientVersionTracker(Clock.systemUTC());
+    private final ClientVersionTracker versionTracker;
 
     /**
      * Uses the store of {@code replica}. If {@code trimsAtQuota}, old versions are deleted before they fill the store.
      */
     public ConfigCenter(Replica replica, boolean trimsAtQuota) {
         this.replica = replica;
+        this.versionTracker = new ClientVersionTracker(Clock.systemUTC(), replica.memory());
         this.cache = new DocumentCache(replica.memory());
         this.documents = new DocumentStore(replica, cache, trimsAtQuota);
     }
@@ -72,9 +77,25 @@ public final class ConfigCenter {
             return CostlyWork.run(file.length, () -> {
                 DecodedText decoded = DecodedText.read(file, charset);
                 checkLength(decoded.text().length());
-                return DocumentDraft.of(type, decoded);
+                return withParserMemory(type, decoded.text(), () -> DocumentDraft.of(type, decoded));
             });
         });
+    }
+
+    /** Like {@link DocumentDraft#of}, within the memory budget. Slow for large content. */
+    public DocumentDraft validate(ContentType type, String content) {
+        return withParserMemory(type, content, () -> DocumentDraft.of(type, content));
+    }
+
+    private DocumentDraft withParserMemory(ContentType type, String content, Supplier<DocumentDraft> parser) {
+        try (MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES)) {
+            long bytes = SyntaxValidator.treeBytes(type, content);
+            if (bytes > MemoryBudget.SMALL_BYTES) {
+                // A small heap accepts the same documents, when it has nothing else to do.
+                account.reserve(Math.min(bytes, replica.memory().maxBytes() / 2));
+            }
+            return parser.get();
+        }
     }
 
     /** Publishes content to all clients. If it is unchanged, writes nothing and returns the current version. */
@@ -178,19 +199,29 @@ public final class ConfigCenter {
                 watch(caller, DocumentScope.of(id), revision, new DocumentChangeListener(condition, waiter))::close;
     }
 
-    /** Lists the published documents, if they fit into a response that is built in memory. */
-    public CompletionStage<DocumentListing> list(Caller caller, DocumentScope scope) {
-        return scan(caller, scope, 0)
+    /**
+     * Lists some of the published documents without content, if those fit into a response that is built in memory.
+     *
+     * @param filter is called once for each document, in the order of group and name
+     */
+    public CompletionStage<List<DocumentSnapshot>> list(
+            Caller caller, DocumentScope scope, Predicate<DocumentId> filter) {
+        return scan(caller, scope, 0, entry -> DocumentSnapshot.summaryOf(entry).filter(one -> filter.test(one.id())))
                 .collect(DocumentSnapshot::heapBytes)
-                .thenApply(all -> new DocumentListing(all.items(), all.revision()));
+                .thenApply(PagedScan.Page::items);
     }
 
     /** Lists any number of documents, without content, as they were published at a revision; 0 means the current one. */
     public PagedScan<DocumentSnapshot> scan(Caller caller, DocumentScope scope, long asOf) {
+        return scan(caller, scope, asOf, DocumentSnapshot::summaryOf);
+    }
+
+    private PagedScan<DocumentSnapshot> scan(
+            Caller caller, DocumentScope scope, long asOf, Function<KeyValue, Optional<DocumentSnapshot>> decoder) {
         RangeRequest range = ConfigKeys.prefixRange(ConfigKeys.documentsPrefix(scope.namespace(), scope.group()))
                 .setRevision(asOf)
                 .build();
-        return new PagedScan<>(replica, caller, range, DocumentSnapshot::summaryOf);
+        return new PagedScan<>(replica, caller, range, decoder);
     }
 
     /** The names of all namespaces that have documents, or had some. */

@@ -26,6 +26,8 @@ final class SyntaxValidator {
 
     private static final JsonFactory TOML = new TomlFactory();
 
+    private static final int TOML_NODE_BYTES = 200;
+
     private SyntaxValidator() {}
 
     /**
@@ -53,11 +55,20 @@ final class SyntaxValidator {
         parse(ContentType.JSON, STRICT_JSON, text);
     }
 
-    /** The TOML parser builds a tree, with at most one node for each of these characters. */
     private static void checkToml(String text) {
-        ConfigLimits.TOML_SEPARATORS.check(
-                text.chars().filter(c -> "=,.[{".indexOf(c) >= 0).count());
+        ConfigLimits.TOML_SEPARATORS.check(maxTomlNodes(text));
         parse(ContentType.TOML, TOML, text);
+    }
+
+    /** The TOML parser builds a tree, with at most one node for each of these characters. */
+    private static long maxTomlNodes(String text) {
+        return text.chars().filter(c -> "=,.[{".indexOf(c) >= 0).count();
+    }
+
+    /** An estimate of the heap for the tree that {@link #check} builds. Only TOML needs one. */
+    static long treeBytes(ContentType type, String text) {
+        long nodes = type == ContentType.TOML ? maxTomlNodes(text) : 0;
+        return nodes > ConfigLimits.TOML_SEPARATORS.max() ? 0 : nodes * TOML_NODE_BYTES;
     }
 
     private static void parse(ContentType type, JsonFactory format, String text) {

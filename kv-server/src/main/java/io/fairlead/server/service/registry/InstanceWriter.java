@@ -96,12 +96,8 @@ final class InstanceWriter {
             if (after == null) {
                 return confirmUnchanged(caller, stored, UpdateResult.NONE);
             }
-            Instance old = stored.instance();
-            boolean needsLease = after.ttlSeconds() != 0 || after.silence() != null;
-            boolean keepsLease =
-                    needsLease && old != null && stored.lease() != 0 && old.ttlSeconds() == after.ttlSeconds();
-            long lease = keepsLease ? stored.lease() : needsLease ? replica.randomId() : 0;
-            if (!keepsLease || kind == Kind.CHANGE) {
+            long lease = leaseFor(stored, after);
+            if (lease == 0 || lease != stored.lease() || kind == Kind.CHANGE) {
                 return put(caller, kind, fencingToken, stored, after, lease);
             }
             return replica.renew(caller, lease)
@@ -122,6 +118,30 @@ final class InstanceWriter {
         if (change.isEmpty()) {
             return confirmUnchanged(caller, stored, new UpdateResult(stored.registered(), stored.revision()));
         }
+        return execute(caller, fencingToken, toWrite(kind, stored, after, lease, change))
+                .thenApply(applied -> applied.map(revision -> new UpdateResult(change.resultAt(revision), revision)));
+    }
+
+    /** The lease of a new record: none, the present one, or the id for a new one. */
+    private long leaseFor(StoredInstance stored, Instance after) {
+        if (after.ttlSeconds() == 0 && after.silence() == null) {
+            return 0;
+        }
+        Instance old = stored.instance();
+        return old != null && stored.lease() != 0 && old.ttlSeconds() == after.ttlSeconds()
+                ? stored.lease()
+                : replica.randomId();
+    }
+
+    /** The write that would register {@code after}. */
+    AtomicWriteRequest registration(StoredInstance stored, Instance after) {
+        long lease = leaseFor(stored, after);
+        InstanceChange change = new InstanceChange(stored, after, lease, separatesOverrides(stored));
+        return toWrite(Kind.REGISTRATION, stored, after, lease, change).build();
+    }
+
+    private AtomicWriteRequest.Builder toWrite(
+            Kind kind, StoredInstance stored, Instance after, long lease, InstanceChange change) {
         AtomicWriteRequest.Builder write =
                 AtomicWriteRequest.newBuilder().setIgnoresQuota(isQuotaExempt(kind, stored.instance(), after));
         change.addTo(write);
@@ -133,8 +153,7 @@ final class InstanceWriter {
         if (lease != stored.lease() && stored.lease() != 0) {
             write.addRevokes(stored.lease());
         }
-        return execute(caller, fencingToken, write)
-                .thenApply(applied -> applied.map(revision -> new UpdateResult(change.resultAt(revision), revision)));
+        return write;
     }
 
     /**

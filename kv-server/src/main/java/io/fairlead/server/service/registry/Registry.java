@@ -1,8 +1,10 @@
 package io.fairlead.server.service.registry;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.RegistryRules;
 import io.fairlead.server.replica.Caller;
@@ -10,6 +12,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.registry.InstanceWriter.Kind;
 import java.time.Clock;
 import java.util.List;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any; nothing blocks.
  */
 public final class Registry {
+    private static final int PLANNED_PER_READ = 64;
+
     private final Replica replica;
     private final RegistryCache cache;
     private volatile boolean hasCaughtUp;
@@ -102,6 +107,36 @@ public final class Registry {
                 Kind.REGISTRATION,
                 fencingToken,
                 stored -> mergeRegistration(Caller.SERVER, stored, instance)));
+    }
+
+    /** Checks that all of these registrations and removals would be accepted. */
+    public CompletionStage<?> verify(WritePlan plan, List<Instance> registered, List<InstanceKey> removed) {
+        CompletionStage<?> done = CompletableFuture.completedFuture(true);
+        ChangeInfo change = change(plan.caller(), ChangeInfo.REGISTERED);
+        for (int start = 0; start < registered.size(); start += PLANNED_PER_READ) {
+            List<Instance> some = registered.subList(start, Math.min(registered.size(), start + PLANNED_PER_READ));
+            done = done.thenCompose(any -> replica.read(
+                            Caller.SERVER,
+                            Need.NOTHING,
+                            Freshness.LOCAL,
+                            Length.LONG,
+                            store -> some.stream()
+                                    .map(instance -> {
+                                        StoredInstance stored = StoredInstance.read(store, instance.key());
+                                        return writer.registration(
+                                                stored, RegistrationMerger.merge(stored, instance, change));
+                                    })
+                                    .toList()))
+                    .thenCompose(plan::add);
+        }
+        // No limit refuses a removal.
+        List<AtomicWriteRequest> removals = removed.stream()
+                .map(key -> AtomicWriteRequest.newBuilder()
+                        .addPermissionKeys(ByteString.copyFrom(key.storeKeyBytes()))
+                        .build())
+                .toList();
+        return (removals.isEmpty() ? done : done.thenCompose(any -> plan.add(removals)))
+                .thenCompose(any -> plan.verify());
     }
 
     private @Nullable Instance mergeRegistration(Caller caller, StoredInstance stored, @Nullable Instance reported) {

@@ -15,6 +15,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigChange;
@@ -72,19 +73,33 @@ public final class ReleaseService {
     /** Applies a release atomically. */
     public CompletionStage<Result> apply(Caller caller, Release release) {
         return OptimisticUpdate.run("the instances or documents of the release", number -> attempt(caller, release))
-                .thenCompose(
-                        released -> registry.awaitRevision(released.revision()).thenApply(visible -> released));
+                .thenCompose(released -> release.instances().isEmpty()
+                        ? CompletableFuture.completedFuture(released)
+                        : registry.awaitRevision(released.revision()).thenApply(visible -> released));
+    }
+
+    /** Adds the write that {@link #apply} would make to a plan. */
+    public CompletionStage<?> plan(WritePlan plan, Release release) {
+        return withPrepared(plan.caller(), release, prepared -> plan.add(List.of(prepared.toRequest())));
     }
 
     private CompletionStage<Optional<Result>> attempt(Caller caller, Release release) {
-        MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
-        return inBatches(release.instances(), one -> prepare(caller, release.reason(), one, account))
-                .thenCombine(inBatches(release.documents(), one -> prepare(one, account)), PreparedRelease::new)
-                .thenCompose(prepared -> execute(caller, prepared.toRequest())
+        return withPrepared(
+                caller,
+                release,
+                prepared -> execute(caller, prepared.toRequest())
                         .thenApply(response -> response.getSucceeded()
                                 ? Optional.of(
                                         prepared.resultAt(response.getHeader().getRevision()))
-                                : Optional.<Result>empty()))
+                                : Optional.<Result>empty()));
+    }
+
+    private <T> CompletionStage<T> withPrepared(
+            Caller caller, Release release, Function<PreparedRelease, CompletionStage<T>> action) {
+        MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
+        return inBatches(release.instances(), one -> prepare(caller, release.reason(), one, account))
+                .thenCombine(inBatches(release.documents(), one -> prepare(one, account)), PreparedRelease::new)
+                .thenCompose(action)
                 .whenComplete((result, failure) -> account.close());
     }
 

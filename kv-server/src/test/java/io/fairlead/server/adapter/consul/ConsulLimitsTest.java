@@ -7,14 +7,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ForwardingCaller;
+import io.fairlead.server.replica.Replica;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,11 +35,13 @@ class ConsulLimitsTest {
     private final ConsulCalls consul;
     private final HttpTester http;
     private final MemoryBudget memory;
+    private final Replica replica;
 
     ConsulLimitsTest(EmbeddedKv kv) {
         consul = ConsulCalls.at(kv.members().get(0));
         http = consul.http();
-        memory = kv.members().get(0).server().replica().memory();
+        replica = kv.members().get(0).server().replica();
+        memory = replica.memory();
     }
 
     private MemoryBudget.Account fillBudget() {
@@ -70,6 +82,73 @@ class ConsulLimitsTest {
         }
         assertThat(ok(consul.txn(set("beside", "1"), step("get-tree", "tree/"))).path("Results"))
                 .hasSize(6);
+    }
+
+    @Test
+    void an_import_above_a_quota_writes_nothing() {
+        String export = IntStream.range(0, 130)
+                .mapToObj(i -> "{\"key\":\"quota/" + i + "\",\"value\":\"eA==\"}")
+                .collect(Collectors.joining(",", "[", "]"));
+        consul.put("quota/old", "x");
+        store("@sys/limits/prefix/quota/", "keys=130");
+
+        assertThat(http.send("POST", "/v1/import?apply", export).body()).contains("130 keys below");
+        assertThat(consul.stored("quota/")).hasSize(1);
+
+        consul.delete("quota/old");
+        assertThat(http.send("POST", "/v1/import?apply", export).body()).contains("130 new", "Imported");
+    }
+
+    @Test
+    void results_that_outgrow_the_budget_before_the_commit_are_streamed() throws Exception {
+        MemoryBudget.Account full = memory.open(MemoryBudget.Use.RESPONSES);
+        CompletableFuture<Runnable> proposal = new CompletableFuture<>();
+        AtomicBoolean isPaused = new AtomicBoolean();
+        Caller pausesBeforeItsWrite = new ForwardingCaller(Caller.SERVER) {
+            @Override
+            public boolean isBehind() {
+                return !proposal.isDone() && isPaused.getAndSet(true);
+            }
+
+            @Override
+            public void whenCaughtUp(Runnable action) {
+                proposal.complete(action);
+            }
+        };
+        List<KvOperation> operations = List.of(
+                new KvOperation("set", "trigger", ByteString.copyFromUtf8("1"), 0, 0, ""),
+                new KvOperation("get-tree", "growing/", ByteString.EMPTY, 0, 0, ""));
+        CompletionStage<WebResponse> response = new KvTxnExecutor(replica, new KvLayout(""))
+                .transact(
+                        pausesBeforeItsWrite,
+                        operations,
+                        result -> WebResponse.text(200, result.results().size() + " " + result.isReserved()));
+        Runnable propose = proposal.get();
+        consul.put("growing/a", "x".repeat(60_000));
+
+        try (full) {
+            full.charge(memory.maxBytes());
+            propose.run();
+            assertThat(response.toCompletableFuture().get().content().plain())
+                    .asString(UTF_8)
+                    .isEqualTo("2 false");
+        }
+    }
+
+    @Test
+    void a_toml_tree_and_the_index_of_service_ids_need_memory_from_the_budget() {
+        http.send("PUT", "/v1/agent/service/register", "{\"Name\":\"indexed\",\"Check\":{\"TTL\":\"1h\"}}");
+        MemoryBudget.Account full = fillBudget();
+        try (full) {
+            assertThat(http.send("PUT", "/config/v1/documents/a.toml", "a=[" + "1,".repeat(10_000) + "]")
+                            .body())
+                    .contains("memory_budget_bytes");
+            full.charge(256 << 10);
+            assertThat(http.send("PUT", "/v1/agent/check/pass/service:indexed").status())
+                    .isEqualTo(200);
+        }
+        http.send("PUT", "/v1/agent/check/pass/unknown");
+        assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isPositive();
     }
 
     @Test

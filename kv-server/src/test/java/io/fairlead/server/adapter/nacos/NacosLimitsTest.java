@@ -11,9 +11,13 @@ import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.nacos.proto.Metadata;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.replica.Caller;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,6 +38,9 @@ class NacosLimitsTest {
         put("@sys/nacos/services/public/DEFAULT_GROUP/broken", "{\"name\":");
         put("@sys/nacos/services/public/DEFAULT_GROUP/forged", "{\"name\":\"other\"}");
         put("@sys/nacos/namespaces/forged", "{\"namespace\":\"\",\"namespaceShowName\":\"forged\"}");
+        put("@sys/limits/prefix/@sys/registry/instances/public/DEFAULT_GROUP/quota/", "keys=2");
+        put("@sys/limits/prefix/@sys/config/quota/", "keys=5");
+        put("@sys/limits/prefix/@sys/config/slow/", "requests=2");
         AdapterSupport.enableUsers(http, "@sys/registry/instances/public/DEFAULT_GROUP/half/192.0.2.1");
         token = send("POST", "auth/login", "username=root&password=root", "")
                 .json()
@@ -151,6 +158,59 @@ class NacosLimitsTest {
     }
 
     @Test
+    void a_refused_batch_does_not_update_its_existing_instances() {
+        String batch = "{\"serviceName\":\"quota\",\"instances\":[{\"ip\":\"192.0.2.1\",\"weight\":%d}%s]}";
+        call("BatchInstanceRequest", token, batch.formatted(1, ""));
+        long revision = member.replica().revision();
+
+        JsonNode refused = call(
+                "BatchInstanceRequest", token, batch.formatted(7, ",{\"ip\":\"192.0.2.2\"},{\"ip\":\"192.0.2.3\"}"));
+
+        assertThat(refused.path("message").asText()).contains("2 keys below");
+        assertThat(member.replica().revision()).isEqualTo(revision);
+    }
+
+    private static Answer importThreeBatches(String namespace) throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            for (int i = 0; i < 3; i++) {
+                zip.putNextEntry(new ZipEntry("G/" + i));
+                zip.write(TestMember.utf8("x".repeat(70_000)).toByteArray());
+            }
+        }
+        return http.send(
+                "POST", "/nacos/import?apply&namespace=" + namespace, archive.toByteArray(), "authorization", token);
+    }
+
+    @Test
+    void an_import_above_a_quota_writes_nothing() throws IOException {
+        long revision = member.replica().revision();
+
+        assertThat(importThreeBatches("quota").body()).contains("5 keys below");
+        assertThat(member.replica().revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void a_rate_limit_does_not_stop_an_import_halfway() throws IOException {
+        assertThat(importThreeBatches("slow").body()).contains("3 new", "Imported");
+    }
+
+    @Test
+    void metadata_is_parsed_only_after_the_permission_check() {
+        String app = send("POST", "auth/login", "username=app&password=app", "")
+                .json()
+                .path("accessToken")
+                .asText();
+        String form = "serviceName=foreign&ip=192.0.2.1&port=80&metadata=%7B&beat=%7B";
+
+        for (String route : List.of("POST ns/instance", "PUT ns/instance", "PUT ns/instance/beat", "POST ns/service")) {
+            String[] parts = route.split(" ", 2);
+            assertThat(send(parts[0], parts[1], form, app).status()).as(route).isEqualTo(403);
+        }
+        assertThat(send("POST", "ns/instance", form, token).status()).isEqualTo(400);
+    }
+
+    @Test
     void a_large_service_is_listed_completely_over_grpc_and_http() {
         String instances = IntStream.range(0, 80)
                 .mapToObj(port -> "{\"ip\":\"192.0.2.1\",\"port\":" + port + ",\"metadata\":{\"a\":\""
@@ -176,6 +236,10 @@ class NacosLimitsTest {
 
         assertThat(send("GET", search + "d*", "", token).json().findValuesAsText("dataId"))
                 .containsExactly("d0", "d1", "d2", "d3", "d4", "d5");
+        JsonNode second = send("GET", "cs/configs?search=blur&tenant=found&pageSize=2&pageNo=2", "", token)
+                .json();
+        assertThat(second.findValuesAsText("dataId")).containsExactly("d2", "d3");
+        assertThat(second.path("totalCount").asInt()).isEqualTo(6);
         assertThat(send("GET", search + "none", "", token).json().get("pageItems"))
                 .isEmpty();
     }

@@ -75,6 +75,9 @@ class ConfigRightsTest {
         assertThat(as("auditor", "PUT", path, "[").status()).isEqualTo(403);
         assertThat(as("auditor", "POST", "/registry/v1/releases", release).status())
                 .isEqualTo(403);
+        String withInstance = "{\"instances\":[{\"service\":\"x\",\"id\":\"x\"}]," + release.substring(1);
+        assertThat(as("editor", "POST", "/registry/v1/releases", withInstance).status())
+                .isEqualTo(403);
         assertThat(as("auditor", "PUT", "/registry/v1/services/x/instances/x", "[")
                         .status())
                 .isEqualTo(403);

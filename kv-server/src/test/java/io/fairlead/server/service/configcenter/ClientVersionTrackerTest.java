@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.limits.MemoryBudget;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -11,10 +12,24 @@ import org.junit.jupiter.api.Test;
 class ClientVersionTrackerTest {
     private static final DocumentId ORDERS = new DocumentId("public", "g", "orders.yml");
 
-    private final ClientVersionTracker readers = new ClientVersionTracker(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
+    private final MemoryBudget memory = new MemoryBudget(64 << 20, () -> 0);
+    private final ClientVersionTracker readers =
+            new ClientVersionTracker(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), memory);
 
     private void gave(String client, long version) {
         readers.recordRead(ORDERS, new ConfigClient(client, "10.0.0.1", Set.of()), version);
+    }
+
+    @Test
+    void the_entries_are_charged_to_the_budget_and_dropped_when_it_is_full() {
+        gave("a", 1);
+        assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isPositive();
+
+        memory.open(MemoryBudget.Use.RESPONSES).charge(memory.maxBytes());
+        gave("b", 1);
+
+        assertThat(readers.clientsOf(ORDERS)).isEmpty();
+        assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isZero();
     }
 
     @Test
