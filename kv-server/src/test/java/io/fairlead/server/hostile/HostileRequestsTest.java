@@ -43,6 +43,9 @@ class HostileRequestsTest {
     /** These wait for an event by design, so silence is a valid outcome. */
     private static final Pattern WAITING = Pattern.compile("(?i).*/(watch|lock|campaign|observe)");
 
+    /** etcd returns the ordinary errors of locks and elections as UNKNOWN, which its gateway turns into status 500. */
+    private static final Pattern UNKNOWN_IN_ETCD = Pattern.compile("/v3/(lock|election)/.*|v3(lock|election)pb\\..*");
+
     private static final Duration MOMENT = Duration.ofMillis(300);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final int SENDERS = 6;
@@ -98,6 +101,7 @@ class HostileRequestsTest {
                 run(client, "4 unfinished", this::sendUnfinished);
                 run(client, "5 unread", this::sendUnread);
                 run(client, "6 unread large responses", this::sendUnreadLarge);
+                run(client, "7 WebSocket", this::sendWebSocket);
             } catch (IOException | RuntimeException e) {
                 faults.add("the member became unreachable: " + e);
             } finally {
@@ -207,12 +211,26 @@ class HostileRequestsTest {
                     String status =
                             response == null ? "silent" : response.isEmpty() ? "closed" : response.split(" ", 3)[1];
                     count("HTTP " + status);
-                    if (response == null ? !mayWait : response.contains("internal error")) {
+                    if (response == null ? !mayWait : isInternalError(route, response)) {
                         faults.add(route + ", " + variant.getKey() + ": " + response);
                     }
                 }
             }
         });
+    }
+
+    private static boolean isInternalError(HttpRequests route, String response) {
+        boolean isAsInEtcd = UNKNOWN_IN_ETCD.matcher(route.template()).matches() && response.contains("\"code\":2,");
+        return response.contains("internal error") || (response.startsWith("HTTP/1.1 500") && !isAsInEtcd);
+    }
+
+    private static boolean isInternalError(GrpcRequests method, Status status) {
+        String text = String.valueOf(status.getDescription());
+        return text.contains("internal error")
+                || (status.getCode() == Status.Code.INTERNAL
+                        && !text.startsWith("grpc: failed to unmarshal")) // as grpc-go
+                || (status.getCode() == Status.Code.UNKNOWN
+                        && !UNKNOWN_IN_ETCD.matcher(method.method()).matches());
     }
 
     /** The gateway also uses status 500 for some of etcd's ordinary errors, so its body is needed. */
@@ -230,7 +248,7 @@ class HostileRequestsTest {
                     Status status = method.call(channel, message, name.startsWith("gzip"), mayWait ? MOMENT : PATIENCE);
                     count("gRPC " + status.getCode());
                     if ((status.getCode() == Status.Code.DEADLINE_EXCEEDED && !mayWait)
-                            || String.valueOf(status.getDescription()).contains("internal error")) {
+                            || isInternalError(method, status)) {
                         faults.add(method + ", " + name + ": " + status);
                     }
                 });
@@ -330,6 +348,37 @@ class HostileRequestsTest {
             }
             abandon(zooKeeperPort, List.of(new ZooKeeperRequests(OpCode.getData, true).unread()));
         }
+    }
+
+    /** All methods share the framing, so one of each kind stands for the others. */
+    private void sendWebSocket() throws IOException {
+        for (String credentials : List.of("", token)) {
+            for (String path : List.of("/v3/kv/range", "/v3/watch", "/v3/lease/keepalive")) {
+                WebSocketRequests call = new WebSocketRequests(path, credentials);
+                for (Map.Entry<String, byte[]> variant : WebSocketRequests.COMPLETE.entrySet()) {
+                    String response =
+                            upgradeAndSend(call, variant.getValue()).read(WebSocketRequests::hasCloseFrame, PATIENCE);
+                    count("WebSocket");
+                    if (response == null || response.contains("internal error")) {
+                        faults.add(call + ", " + variant.getKey() + ": " + response);
+                    }
+                }
+                byte[] unread = WebSocketRequests.message(path.endsWith("watch") ? WATCH_JSON : RANGE_JSON);
+                for (int i = 0; i < 4; i++) {
+                    upgradeAndSend(call, unread);
+                    for (byte[] frames : WebSocketRequests.ABANDONED) {
+                        upgradeAndSend(call, frames);
+                    }
+                }
+            }
+        }
+    }
+
+    private RawConnection upgradeAndSend(WebSocketRequests call, byte[] frames) throws IOException {
+        RawConnection connection = abandoned.add(port, call.handshake());
+        assertThat(connection.read(text -> text.contains("\r\n\r\n"), PATIENCE)).startsWith("HTTP/1.1 101");
+        connection.send(frames, MOMENT);
+        return connection;
     }
 
     /** An occasional round trip keeps the window from closing connections before the member has seen them. */

@@ -27,8 +27,9 @@ record HttpRequests(String method, String template, String token) {
         String gzip = JSON + "Content-Encoding: gzip\r\n";
         Map<String, byte[]> requests = new LinkedHashMap<>();
         requests.put("large body", request(JSON, LARGE));
-        // The gateway counts a body as it arrives. Other routes refuse it by its announced length.
-        byte[] sent = template.startsWith("/v3/") ? OVERSIZED : new byte[0];
+        // The gateway counts the messages of a stream as they arrive. Other bodies are refused by their announced
+        // length.
+        byte[] sent = template.matches("/v3/.*(watch|keepalive|snapshot|observe|stream)") ? OVERSIZED : new byte[0];
         requests.put("oversized body", join(head("", JSON + length(100 * MEGABYTE)), sent));
         requests.put("oversized chunk", join(head("", CHUNKED), OVERSIZED_CHUNK));
         requests.put("oversized URL", head("&a=" + "a".repeat(66_000), ""));
