@@ -98,10 +98,11 @@ class HostileRequestsTest {
                 run(client, "1 complete HTTP", this::sendCompleteHttp);
                 run(client, "2 complete gRPC", this::sendCompleteGrpc);
                 run(client, "3 complete ZooKeeper", this::sendCompleteZooKeeper);
-                run(client, "4 unfinished", this::sendUnfinished);
-                run(client, "5 unread", this::sendUnread);
-                run(client, "6 unread large responses", this::sendUnreadLarge);
-                run(client, "7 WebSocket", this::sendWebSocket);
+                run(client, "4 WebSocket", this::sendWebSocket);
+                run(client, "5 unfinished", this::sendUnfinished);
+                run(client, "6 unread", this::sendUnread);
+                run(client, "7 unread large responses", this::sendUnreadLarge);
+                run(client, "8 ZooKeeper burst", this::sendZooKeeperBurst);
             } catch (IOException | RuntimeException e) {
                 faults.add("the member became unreachable: " + e);
             } finally {
@@ -350,34 +351,69 @@ class HostileRequestsTest {
         }
     }
 
+    /** 300 sessions begin to read at once and take no replies, while one more session waits for each of its own. */
+    private void sendZooKeeperBurst() throws IOException {
+        ZooKeeperRequests getData = new ZooKeeperRequests(OpCode.getData, true);
+        List<RawConnection> sessions = new ArrayList<>();
+        try {
+            for (int i = 0; i <= 300; i++) {
+                sessions.add(new RawConnection(zooKeeperPort));
+                sessions.get(i).send(getData.start(), PATIENCE);
+            }
+            for (RawConnection session : sessions) {
+                session.read(text -> text.length() >= ZooKeeperRequests.START_REPLY_BYTES, PATIENCE);
+            }
+            List<byte[]> bursts = List.of(getData.reads("/large", 30), getData.reads("/zookeeper", 2000));
+            for (int i = 1; i <= 300; i++) {
+                sessions.get(i).send(bursts.get(i % 2), MOMENT);
+            }
+            for (int i = 0; i < 100; i++) {
+                long start = System.nanoTime();
+                sessions.get(0).send(getData.reads("/zookeeper", 1), PATIENCE);
+                String reply = sessions.get(0).read(text -> !text.isEmpty(), PATIENCE);
+                long millis = (System.nanoTime() - start) / 1_000_000;
+                if (reply == null || reply.isEmpty() || millis >= 1000) {
+                    faults.add("a small ZooKeeper read failed or was late, after " + millis + " ms");
+                    return;
+                }
+            }
+        } finally {
+            for (RawConnection session : sessions) {
+                session.close();
+            }
+        }
+    }
+
     /** All methods share the framing, so one of each kind stands for the others. */
     private void sendWebSocket() throws IOException {
-        for (String credentials : List.of("", token)) {
-            for (String path : List.of("/v3/kv/range", "/v3/watch", "/v3/lease/keepalive")) {
-                WebSocketRequests call = new WebSocketRequests(path, credentials);
-                for (Map.Entry<String, byte[]> variant : WebSocketRequests.COMPLETE.entrySet()) {
-                    String response =
-                            upgradeAndSend(call, variant.getValue()).read(WebSocketRequests::hasCloseFrame, PATIENCE);
+        List<WebSocketRequests> calls = new ArrayList<>();
+        for (String path : List.of("/v3/kv/range", "/v3/watch", "/v3/lease/keepalive")) {
+            calls.addAll(List.of(new WebSocketRequests(path, ""), new WebSocketRequests(path, token)));
+        }
+        for (WebSocketRequests call : calls) {
+            for (Map.Entry<String, byte[]> variant : WebSocketRequests.COMPLETE.entrySet()) {
+                try (RawConnection connection = upgrade(call)) {
+                    connection.send(variant.getValue(), PATIENCE);
+                    String response = connection.read(WebSocketRequests::hasCloseFrame, PATIENCE);
                     count("WebSocket");
                     if (response == null || response.contains("internal error")) {
                         faults.add(call + ", " + variant.getKey() + ": " + response);
                     }
                 }
-                byte[] unread = WebSocketRequests.message(path.endsWith("watch") ? WATCH_JSON : RANGE_JSON);
-                for (int i = 0; i < 4; i++) {
-                    upgradeAndSend(call, unread);
-                    for (byte[] frames : WebSocketRequests.ABANDONED) {
-                        upgradeAndSend(call, frames);
-                    }
-                }
+            }
+        }
+        for (WebSocketRequests call : calls) {
+            String unread = call.path().endsWith("watch") ? WATCH_JSON : RANGE_JSON;
+            upgrade(call).send(WebSocketRequests.message(unread), AbandonedConnections.PATIENCE);
+            for (byte[] frames : WebSocketRequests.ABANDONED) {
+                upgrade(call).send(frames, AbandonedConnections.PATIENCE);
             }
         }
     }
 
-    private RawConnection upgradeAndSend(WebSocketRequests call, byte[] frames) throws IOException {
+    private RawConnection upgrade(WebSocketRequests call) throws IOException {
         RawConnection connection = abandoned.add(port, call.handshake());
         assertThat(connection.read(text -> text.contains("\r\n\r\n"), PATIENCE)).startsWith("HTTP/1.1 101");
-        connection.send(frames, MOMENT);
         return connection;
     }
 

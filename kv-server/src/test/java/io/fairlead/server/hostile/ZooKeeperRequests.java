@@ -15,6 +15,9 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 
 /** The hostile variants of one ZooKeeper operation. Each opens its own session. */
 record ZooKeeperRequests(int code, boolean isRoot) {
+    /** The size of the replies to {@link #start} for root. */
+    static final int START_REPLY_BYTES = 60;
+
     private static final byte[] CONNECT = sized(new byte[12], int32(10_000), new byte[8], sized(new byte[16]));
     private static final byte[] LOGIN =
             sized(int32(-4), int32(OpCode.auth), int32(0), string("digest"), string("root:root"));
@@ -49,6 +52,11 @@ record ZooKeeperRequests(int code, boolean isRoot) {
         return join(start(), repeat(sized(int32(1), int32(code), string("/large"), rest), 30));
     }
 
+    /** Pipelined reads without a watch, for a session that is already open. */
+    byte[] reads(String path, int times) {
+        return repeat(sized(int32(1), int32(code), string(path), new byte[1]), times);
+    }
+
     static byte[] createLargeNode() {
         return new ZooKeeperRequests(OpCode.create, true).once(string("/large"), sized(filler(MEGABYTE)), OPEN_ACL);
     }
@@ -57,7 +65,7 @@ record ZooKeeperRequests(int code, boolean isRoot) {
         return join(start(), sized(int32(1), int32(code), join(fields)), CLOSE);
     }
 
-    private byte[] start() {
+    byte[] start() {
         return isRoot ? join(CONNECT, LOGIN) : CONNECT;
     }
 

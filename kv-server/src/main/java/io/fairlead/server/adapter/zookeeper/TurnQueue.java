@@ -17,6 +17,10 @@ final class TurnQueue {
         this.loop = loop;
     }
 
+    boolean isEmpty() {
+        return turns.isEmpty();
+    }
+
     void add(Runnable turn) {
         turns.add(turn);
         if (turns.size() == 1) {

@@ -50,6 +50,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     /** A connection that uses the event loop for longer than this continues in the {@link TurnQueue}. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /** The same while others wait for turns: hundreds of connections can become busy in one iteration of the loop. */
+    private static final long SHORT_TURN_NANOS = TURN_NANOS / 16;
+
+    private static final int SMALL_REQUEST_BYTES = 4 << 10;
+
     private final ConnectionContext shared;
     private final Channel channel;
     private final ConnectionCredentials credentials;
@@ -206,7 +211,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
         isProcessing = true;
         try {
-            if (hasTurn || !isCostly) {
+            if (hasTurn || !isCostly || hasOneSmallRequest()) {
                 takeTurn(hasTurn);
             }
             if (isCostly && !waitsForTurn && canProceed()) {
@@ -224,8 +229,14 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void takeTurn(boolean allowsCostlyReads) {
+    /** Such a connection does not wait for a turn just because a pause of the process made its last one long. */
+    private boolean hasOneSmallRequest() {
+        return queued.size() == 1 && queued.first().readableBytes() <= SMALL_REQUEST_BYTES;
+    }
+
+    private void takeTurn(boolean hasTurn) {
         long start = System.nanoTime();
+        long maxNanos = hasTurn || shared.turns().isEmpty() ? TURN_NANOS : SHORT_TURN_NANOS;
         while (canProceed()) {
             Runnable reply = pendingReply;
             pendingReply = null;
@@ -235,14 +246,14 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 ByteBuf request = queued.first();
                 queued.removeFirst();
                 connect(request);
-            } else if (!allowsCostlyReads && reads.isCostly(queued.first())) {
+            } else if (!hasTurn && reads.isCostly(queued.first())) {
                 isCostly = true;
                 return;
             } else {
                 processNext();
             }
-            isCostly = System.nanoTime() - start > TURN_NANOS;
-            if (isCostly) {
+            isCostly = System.nanoTime() - start > maxNanos;
+            if (isCostly && !hasOneSmallRequest()) {
                 return;
             }
         }
