@@ -114,7 +114,6 @@
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-common</artifactId><version>${vertx.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-server</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-client</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-consul-client</artifactId><version>${vertx.version}</version></dependency>

@@ -218,12 +218,19 @@ public final class IndexAllowance {
             return isDropped && (mayFit() || (storeRevision != revision && nowNanos - nextMeasurementNanos >= 0));
         }
 
-        /** Counts and returns the error for a request that needs a dropped index. */
-        public LimitExceededException unavailable() {
-            return MemoryLimits.LOADED_INDEXES.busy(ceilingBytes / MIB + " MiB on this member; " + explanation());
+        /** Counts a client's request that is refused because the index is dropped. */
+        public void countRefusal() {
+            MemoryLimits.LOADED_INDEXES.count();
         }
 
-        private String explanation() {
+        /** The error for work that needs a dropped index. It is not counted, because background tasks get it too. */
+        public LimitExceededException unavailable() {
+            return MemoryLimits.LOADED_INDEXES.uncountedBusy(
+                    ceilingBytes / MIB + " MiB on this member; " + explanation());
+        }
+
+        /** Says what a dropped index needs, and what the operator can do. */
+        public String explanation() {
             long all = neededBytes();
             long heap = Math.min(all * 5, (all + FIXED_USE_BYTES) / 55 * 100);
             return "the " + name + " needs " + (neededBytes / MIB + 1) + " MiB and is not served; restart with -Xmx"

@@ -91,6 +91,11 @@ public final class Limit {
     /** Counts and returns the error for a request that may succeed later. {@code actualMax} includes the unit. */
     public LimitExceededException busy(String actualMax) {
         count();
+        return uncountedBusy(actualMax);
+    }
+
+    /** Like {@link #busy}, for an error that may never reach a client. */
+    LimitExceededException uncountedBusy(String actualMax) {
         return new LimitExceededException(this, message(actualMax) + "; retry later", Kind.BUSY);
     }
 

@@ -1,6 +1,7 @@
 package io.fairlead.server.replica;
 
 import io.fairlead.server.common.Internal;
+import io.fairlead.server.limits.RetainedVersions;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,10 @@ public interface Caller {
      */
     @Internal
     default void reserveForWait(long keptBytes) {}
+
+    /** Called when the request reads a version of an index, which a streamed response then keeps in memory. */
+    @Internal
+    default void noteRead(RetainedVersions.Version version) {}
 
     /** {@return the client address, for logs; empty for internal calls} */
     String address();

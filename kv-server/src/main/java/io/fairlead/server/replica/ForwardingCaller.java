@@ -1,5 +1,6 @@
 package io.fairlead.server.replica;
 
+import io.fairlead.server.limits.RetainedVersions;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,11 @@ public abstract class ForwardingCaller implements Caller {
     @Override
     public void reserveForWait(long keptBytes) {
         delegate.reserveForWait(keptBytes);
+    }
+
+    @Override
+    public void noteRead(RetainedVersions.Version version) {
+        delegate.noteRead(version);
     }
 
     @Override

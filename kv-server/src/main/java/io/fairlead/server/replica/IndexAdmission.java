@@ -36,7 +36,7 @@ final class IndexAdmission {
     private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The leader's timer for a lease takes about 35 bytes, so the timers stay below a tenth of the heap. */
-    private final long maxLeases = Runtime.getRuntime().maxMemory() / 512;
+    private final long maxLeases;
 
     private final IndexAllowance allowance;
     private final KvStore store;
@@ -50,7 +50,8 @@ final class IndexAdmission {
     /** A write that the store has, but the index may not have yet. */
     private record Applied(Index index, long revision, long deadlineNanos, long bytes) {}
 
-    IndexAdmission(IndexAllowance allowance, KvStore store, LongSupplier nanoTime) {
+    IndexAdmission(IndexAllowance allowance, KvStore store, long heapBytes, LongSupplier nanoTime) {
+        this.maxLeases = heapBytes / 512;
         this.allowance = allowance;
         this.store = store;
         this.nanoTime = nanoTime;
@@ -145,6 +146,7 @@ final class IndexAdmission {
             if (growth > IndexAllowance.SMALL_GROWTH_BYTES) {
                 isSmall = false;
                 if (change.index.isDropped()) {
+                    change.index.countRefusal();
                     throw change.index.unavailable();
                 }
             }

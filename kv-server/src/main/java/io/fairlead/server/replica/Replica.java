@@ -162,7 +162,8 @@ public final class Replica implements AutoCloseable {
         this.group = group;
         this.barriers = new GroupBarriers(group);
         this.store = machine.store();
-        this.indexAdmission = new IndexAdmission(indexes, store, environment.nanoTime());
+        this.indexAdmission =
+                new IndexAdmission(indexes, store, Runtime.getRuntime().maxMemory(), environment.nanoTime());
         this.watches = machine.watches();
         this.leases = leases;
         this.members = members;
@@ -568,6 +569,17 @@ public final class Replica implements AutoCloseable {
                 ReplicaException.Reason.INCOMPLETE,
                 true,
                 "this member has not caught up with the cluster yet; retry later or on another member"));
+    }
+
+    /** The error for a request that needs an index which is not loaded yet, and may turn out not to fit the heap. */
+    @Internal
+    public ReplicaException loading(String index) {
+        return !isWhole()
+                ? incomplete()
+                : refusals.record(new ReplicaException(
+                        ReplicaException.Reason.INCOMPLETE,
+                        true,
+                        "this member is still loading " + index + " into memory; retry later or on another member"));
     }
 
     /** Opens a watch stream, which receives changes as this member applies them, for keys that the caller may read. */

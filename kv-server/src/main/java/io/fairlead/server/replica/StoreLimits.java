@@ -78,16 +78,6 @@ public final class StoreLimits {
     static final Limit PEER_URL_CHARS =
             CLUSTER.number("cluster_peer_url_characters", "Total length of a member's peer URLs", 16_384, "characters");
 
-    static {
-        CLUSTER.number("cluster_election_timeout_seconds", "Election timeout", 5, "s", "The member does not start.");
-        CLUSTER.number(
-                "cluster_snapshot_rate",
-                "Rate of snapshot transfers between members",
-                128,
-                "MiB/s",
-                "The transfer waits.");
-    }
-
     /** The size of a password that is set. */
     public static final Limit PASSWORD_BYTES = CLUSTER.bytes(
             "auth_password_bytes",

@@ -38,6 +38,7 @@ final class GrpcWebCall implements Reply {
     private final HttpBodyReader reader;
     private final HttpResponseWriter writer;
     private final HttpCaller caller;
+    private final WaitAccount waitAccount;
     private boolean hasResponse;
 
     GrpcWebCall(GrpcDispatcher dispatcher, HttpServerRequest request, Context context) {
@@ -49,7 +50,8 @@ final class GrpcWebCall implements Reply {
         ClientMemory memory = dispatcher.memory();
         this.reader = new HttpBodyReader(request, context, memory.requests(), isText ? maxBytes / 3 * 4 + 4 : maxBytes);
         this.writer = new HttpResponseWriter(request, context, memory);
-        this.caller = new HttpCaller(method(), Protocol.ofCall(method()), request, writer.unread(), keptBytes -> {});
+        this.waitAccount = new WaitAccount(memory.budget(), reader::release);
+        this.caller = new HttpCaller(method(), Protocol.ofCall(method()), request, writer.unread(), waitAccount::reserve);
         String token = request.getHeader("token");
         if (token != null) {
             caller.setToken(Caller.tokenIn(token));
@@ -111,6 +113,7 @@ final class GrpcWebCall implements Reply {
 
     private void onClosed() {
         reader.discard();
+        waitAccount.close();
         caller.cancel();
         writer.close();
     }
@@ -177,6 +180,7 @@ final class GrpcWebCall implements Reply {
     private void respond(WebResponse response) {
         context.runOnContext(now -> {
             reader.discard();
+            waitAccount.close();
             caller.markCompleted();
             if (!hasResponse && !request.response().closed()) {
                 hasResponse = true;

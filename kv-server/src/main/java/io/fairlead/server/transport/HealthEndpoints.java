@@ -7,6 +7,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -91,6 +92,12 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
             }
         }
         allHealthy.onSuccess(isHealthy -> {
+            if (path.equals("/readyz")) {
+                // Only a warning, because the operator needs this member's etcd and admin APIs to delete data.
+                replica.indexes().indexes().stream()
+                        .filter(IndexAllowance.Index::isDropped)
+                        .forEach(index -> report.append("[!]loaded_index warning: " + index.explanation() + "\n"));
+            }
             if (!isHealthy) {
                 OpsEndpoints.respond(request, 503, OpsEndpoints.TEXT, report.toString());
             } else {

@@ -84,6 +84,14 @@ final class Http2Guard extends Http2FrameListenerDecorator {
         return true;
     }
 
+    /** Counts a connection error if its cause is headers far above the limit, for which Netty has no exception class. */
+    static void countIfHeadersTooLarge(Throwable failure) {
+        if (failure instanceof Http2Exception
+                && String.valueOf(failure.getMessage()).startsWith("Header size exceeded")) {
+            TransportLimits.HTTP2_HEADERS.count();
+        }
+    }
+
     private void release(Http2Stream stream) {
         Long streamCost = stream.removeProperty(costKey);
         if (streamCost != null) {
@@ -93,6 +101,9 @@ final class Http2Guard extends Http2FrameListenerDecorator {
                 account.release(spare);
             }
             guard.onRequestEnded();
+        } else if (stream.isHeadersSent() && stream.isResetSent()) {
+            // No listener has seen this stream: Netty has responded with 431 and reset it.
+            TransportLimits.HTTP2_HEADERS.count();
         }
     }
 

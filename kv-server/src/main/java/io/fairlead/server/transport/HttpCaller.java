@@ -1,6 +1,7 @@
 package io.fairlead.server.transport;
 
 import io.fairlead.server.api.http.BasicAuthenticator;
+import io.fairlead.server.limits.RetainedVersions;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Protocol;
 import io.vertx.core.http.HttpServerRequest;
@@ -22,6 +23,7 @@ final class HttpCaller implements Caller {
     private boolean isDone;
     private volatile boolean isCancelled;
     private volatile boolean hasWritten;
+    private volatile RetainedVersions.@Nullable Version versionRead;
     private @Nullable Runnable onCancelled;
 
     /** {@code call} is the requested route or method; {@code onWait} implements {@link #reserveForWait}. */
@@ -84,6 +86,16 @@ final class HttpCaller implements Caller {
     /** Whether a write of this request has changed the store, or may still do so. */
     boolean hasWritten() {
         return hasWritten;
+    }
+
+    @Override
+    public void noteRead(RetainedVersions.Version version) {
+        versionRead = version;
+    }
+
+    /** The version of an index that this request has read last, if any. */
+    RetainedVersions.@Nullable Version versionRead() {
+        return versionRead;
     }
 
     /** Cancels the request because the client has disconnected. */

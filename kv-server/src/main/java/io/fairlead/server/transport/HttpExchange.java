@@ -41,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the connection's event loop.
  */
 final class HttpExchange {
-    /** The objects of a waiting request, apart from its body. */
-    private static final int WAIT_OVERHEAD_BYTES = 2 << 10;
-
     private final HttpDispatcher dispatcher;
     private final HttpServerRequest request;
     private final Match match;
@@ -51,7 +48,7 @@ final class HttpExchange {
     private final Context context;
     private final HttpBodyReader reader;
     private final HttpResponseWriter writer;
-    private final MemoryBudget.Account waitAccount;
+    private final WaitAccount waitAccount;
     private final HttpCaller caller;
     private final Tracer.Span span;
     private @Nullable String password;
@@ -67,13 +64,13 @@ final class HttpExchange {
         ClientMemory memory = dispatcher.memory();
         this.reader = new HttpBodyReader(request, context, memory.requests(), dispatcher.maxBytes());
         this.writer = new HttpResponseWriter(request, context, memory);
-        this.waitAccount = memory.budget().open(MemoryBudget.Use.SUBSCRIPTIONS);
+        this.waitAccount = new WaitAccount(memory.budget(), reader::release);
         this.caller = new HttpCaller(
                 match.route().method() + " " + match.route().template(),
                 match.route().protocol(),
                 request,
                 writer.unread(),
-                this::reserveForWait);
+                waitAccount::reserve);
         this.span = dispatcher.tracer().begin(caller.call(), caller);
     }
 
@@ -187,12 +184,6 @@ final class HttpExchange {
         });
     }
 
-    /** Moves the request's memory to the subscriptions, so that long polls do not block uploads. <b>Threads:</b> any. */
-    private void reserveForWait(long keptBytes) {
-        long fixed = waitAccount.bytes() == 0 ? WAIT_OVERHEAD_BYTES + reader.release() : 0;
-        waitAccount.reserve(fixed + keptBytes);
-    }
-
     private void fail(Throwable failure) {
         if (!hasResponse) {
             Throwable cause = Failures.unwrap(failure);
@@ -208,7 +199,7 @@ final class HttpExchange {
     private void respond(WebResponse ofLastStep) {
         if (ofLastStep.events() != null) {
             try {
-                reserveForWait(0);
+                waitAccount.reserve(0);
             } catch (LimitExceededException e) {
                 fail(e);
                 return;
@@ -230,6 +221,8 @@ final class HttpExchange {
             writer.whenClosed(waitAccount::close);
             if (response.content().source() == null) {
                 caller.markCompleted();
+            } else {
+                writer.retain(caller.versionRead());
             }
             writer.write(
                     isScriptRequest() ? response.withoutHeader("www-authenticate") : response,

@@ -7,6 +7,7 @@ import io.fairlead.server.api.http.BodySource.Chunk;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.RetainedVersions;
 import io.fairlead.server.limits.WorkerPools;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Context;
@@ -46,7 +47,9 @@ final class HttpResponseWriter {
     private final Context context;
     private final ClientMemory memory;
     private final UnreadResponses.Client unread;
+    private final long stallMillis;
     private SharedPayloads.@Nullable Hold hold;
+    private RetainedVersions.@Nullable Hold versionHold;
     private @Nullable GzipChunks gzip;
     private long stallTimer = -1;
     private Runnable onClosed = () -> {};
@@ -54,6 +57,12 @@ final class HttpResponseWriter {
     private boolean isClosed;
 
     HttpResponseWriter(HttpServerRequest request, Context context, ClientMemory memory) {
+        this(request, context, memory, TimeUnit.SECONDS.toMillis(TransportLimits.UNREAD_SECONDS.max()));
+    }
+
+    /** A client that reads nothing for {@code stallMillis} is disconnected. */
+    HttpResponseWriter(HttpServerRequest request, Context context, ClientMemory memory, long stallMillis) {
+        this.stallMillis = stallMillis;
         this.request = request;
         this.response = request.response();
         this.context = context;
@@ -69,6 +78,13 @@ final class HttpResponseWriter {
     /** Sets the action for when the response has been written, or the client has disconnected. */
     void whenClosed(Runnable action) {
         onClosed = action;
+    }
+
+    /** Charges the budget for a version of an index that the response is streamed from, until the response ends. */
+    void retain(RetainedVersions.@Nullable Version version) {
+        if (version != null && !isClosed) {
+            versionHold = version.hold(this::disconnect);
+        }
     }
 
     /** Ends the response abruptly. <b>Threads:</b> any. */
@@ -228,6 +244,9 @@ final class HttpResponseWriter {
             if (hold != null) {
                 hold.markProgress(length);
             }
+            if (versionHold != null) {
+                versionHold.markProgress(length);
+            }
             if (outcome.failed() || isClosed) {
                 close();
             } else if (hasMore) {
@@ -251,14 +270,13 @@ final class HttpResponseWriter {
     private void watchForStall() {
         if (stallTimer < 0 && !isClosed) {
             hasProgressed = false;
-            stallTimer = context.owner()
-                    .setPeriodic(TimeUnit.SECONDS.toMillis(TransportLimits.UNREAD_SECONDS.max()), id -> {
-                        if (!hasProgressed) {
-                            TransportLimits.UNREAD_SECONDS.count();
-                            disconnect();
-                        }
-                        hasProgressed = false;
-                    });
+            stallTimer = context.owner().setPeriodic(stallMillis, id -> {
+                if (!hasProgressed) {
+                    TransportLimits.UNREAD_SECONDS.count();
+                    disconnect();
+                }
+                hasProgressed = false;
+            });
         }
     }
 
@@ -273,6 +291,9 @@ final class HttpResponseWriter {
     void close() {
         isClosed = true;
         releaseHold();
+        if (versionHold != null) {
+            versionHold.close();
+        }
         unread.end();
         onClosed.run();
         if (gzip != null) {

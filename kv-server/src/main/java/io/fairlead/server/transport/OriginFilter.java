@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OriginFilter implements Handler<HttpServerRequest> {
     private static final int FORBIDDEN = 403;
+    private static final int MAX_QUOTED_CHARS = 300;
     private static final Pattern FORWARDED_HOST = Pattern.compile("(?i)(?:^|[;, ])host=\"?([^\";,]+)");
 
     /** Empty if all origins are allowed. */
@@ -48,7 +49,8 @@ final class OriginFilter implements Handler<HttpServerRequest> {
                         request,
                         FORBIDDEN,
                         OpsEndpoints.TEXT,
-                        "Requests from this web page are not allowed: add its origin to --cors.\n");
+                        "Requests from this web page are not allowed: add its origin" + quoted(origin)
+                                + " to --cors.\n");
                 return;
             }
         }
@@ -57,6 +59,20 @@ final class OriginFilter implements Handler<HttpServerRequest> {
         } else {
             next.handle(request);
         }
+    }
+
+    /** The origin for a message: shortened, and percent-encoded except for the characters of a valid one. */
+    private static String quoted(@Nullable String origin) {
+        if (origin == null) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder(" (");
+        for (int i = 0; i < origin.length() && text.length() < MAX_QUOTED_CHARS; i++) {
+            char c = origin.charAt(i);
+            boolean isPlain = c < 128 && (Character.isLetterOrDigit(c) || ":/.-_[]".indexOf(c) >= 0);
+            text.append(isPlain ? String.valueOf(c) : "%%%02X".formatted((int) c));
+        }
+        return text.append(text.length() < MAX_QUOTED_CHARS ? ")" : "...)").toString();
     }
 
     /** Sends etcd's headers, and what browsers need in addition for the other APIs. */

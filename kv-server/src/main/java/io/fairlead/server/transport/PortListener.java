@@ -170,6 +170,7 @@ final class PortListener implements Deployable {
 
     /** Logs at debug level, because a client's connection failure is not a server error. */
     private static void onClientError(Throwable failure) {
+        Http2Guard.countIfHeadersTooLarge(failure);
         LOG.debug("a client's connection failed", failure);
     }
 

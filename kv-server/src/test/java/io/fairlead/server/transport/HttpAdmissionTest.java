@@ -2,24 +2,32 @@ package io.fairlead.server.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.MemoryBudget.Use;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpAdmissionTest {
     private static TestMember member;
@@ -27,7 +35,7 @@ class HttpAdmissionTest {
 
     @BeforeAll
     static void start() throws IOException {
-        member = new TestMember();
+        member = new TestMember("--cors", "https://ops.example");
         http = new HttpTester(member.port());
     }
 
@@ -115,5 +123,41 @@ class HttpAdmissionTest {
             }
         }
         await().until(() -> budget.bytes(Use.REQUESTS) + budget.bytes(Use.RESPONSES) == 0);
+    }
+
+    /** Netty responds with 431 to headers that are slightly too large, and closes the connection for larger ones. */
+    @ParameterizedTest
+    @ValueSource(ints = {135, 170})
+    void http2_headers_above_the_limit_are_counted(int frames) throws IOException {
+        long before = TransportLimits.HTTP2_HEADERS.timesExceeded();
+        ByteBuffer out = ByteBuffer.allocate(3 << 20);
+        out.putInt(Http2FrameTypes.SETTINGS).put((byte) 0).putInt(0);
+        for (int i = 0; i < frames; i++) {
+            // One header field per frame: a literal name "x", and a value of 127 + 125 * 128 bytes.
+            byte[] field = Arrays.copyOf(new byte[] {0, 1, 'x', 127, (byte) 128, 125}, 6 + 16_127);
+            Arrays.fill(field, 6, field.length, (byte) 'v');
+            out.putInt(field.length << 8 | (i == 0 ? Http2FrameTypes.HEADERS : Http2FrameTypes.CONTINUATION))
+                    .put((byte) (i == frames - 1 ? Http2Flags.END_HEADERS : 0))
+                    .putInt(1)
+                    .put(field);
+        }
+
+        try (Socket socket = send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")) {
+            // The server may close the connection before everything is written.
+            var unused = catchThrowable(() -> socket.getOutputStream().write(out.array(), 0, out.position()));
+            await().pollInterval(Duration.ofMillis(5))
+                    .untilAsserted(() -> assertThat(TransportLimits.HTTP2_HEADERS.timesExceeded())
+                            .isEqualTo(before + 1));
+        }
+    }
+
+    @Test
+    void a_rejected_origin_is_named_in_escaped_and_shortened_form() {
+        var response = http.send("POST", "/v3/kv/range", "{}", "Origin", "https://a.example/<b>" + "x".repeat(5_000));
+
+        assertThat(response.status()).isEqualTo(403);
+        assertThat(response.body())
+                .contains("https://a.example/%3Cb%3Exx", "--cors")
+                .hasSizeLessThan(500);
     }
 }

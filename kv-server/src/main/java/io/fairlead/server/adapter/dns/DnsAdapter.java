@@ -54,8 +54,8 @@ public final class DnsAdapter {
     private final Registry registry;
     private final String user;
     private final MemoryBudget budget;
-    private @Nullable DnsZone zone;
-    private long nextBuildNanos;
+    private volatile @Nullable DnsZone zone;
+    private volatile long nextBuildNanos;
 
     private record DnsCaller(String commonName, String address) implements Caller {
         @Override
@@ -79,6 +79,15 @@ public final class DnsAdapter {
         this.budget = budget;
         this.registry = registry;
         this.user = rules.user();
+        nextBuildNanos = System.nanoTime();
+        registry.whenStale(this::releaseStaleZone);
+    }
+
+    /** A zone that the next query would not use must not keep its snapshot alive until then. Called on any thread. */
+    private void releaseStaleZone() {
+        if (registry.isDropped() || System.nanoTime() - nextBuildNanos >= 0) {
+            zone = null;
+        }
     }
 
     /** Returns the handler for a UDP port. */
@@ -171,11 +180,16 @@ public final class DnsAdapter {
                 .toCompletableFuture()
                 .join();
         long start = System.nanoTime();
-        if (zone == null || (zone.names().snapshot() != snapshot && start - nextBuildNanos >= 0)) {
-            zone = new DnsZone(new DomainNameIndex(snapshot));
+        DnsZone current = zone;
+        if (current == null || (current.names().snapshot() != snapshot && start - nextBuildNanos >= 0)) {
+            current = new DnsZone(new DomainNameIndex(snapshot));
+            zone = current;
             long nanos = System.nanoTime() - start;
             nextBuildNanos = start + REBUILD_PAUSE_FACTOR * Math.max(0, nanos - QUICK_BUILD_NANOS);
         }
-        return zone;
+        if (registry.isDropped()) {
+            zone = null; // It was dropped during the build.
+        }
+        return current;
     }
 }

@@ -102,9 +102,11 @@ public final class XdsAdapter {
     /** Polls the registry, which coalesces the changes within one tick. */
     private void tick() {
         isTicking = !clients.isEmpty();
-        if (!isTicking) {
+        if (!isTicking || registry.isDropped()) {
             resources = null;
             cache.clear();
+        }
+        if (!isTicking) {
             return;
         }
         worker.schedule(TICK_NANOS, () -> execute(this::tick));

@@ -93,7 +93,7 @@ final class TreeCache {
     /** The tree, for decisions that depend on the absence of a node. Throws if it is not loaded. */
     DataTree loadedTree() {
         if (!isLoaded) {
-            throw index.isDropped() ? index.unavailable() : replica.incomplete();
+            throw index.isDropped() ? index.unavailable() : replica.loading("the ZooKeeper tree");
         }
         return tree;
     }
@@ -235,12 +235,20 @@ final class TreeCache {
 
     /** Completes when the tree contains every write that was acknowledged before this call. */
     CompletionStage<Long> sync(Caller caller, Need need) {
+        countIfRefused(caller);
         return replica.read(caller, need, Freshness.LINEARIZABLE, Length.SHORT, KvStore::currentRevision)
                 .thenCompose(this::awaitRevision);
     }
 
+    private void countIfRefused(Caller caller) {
+        if (index.isDropped() && caller != Caller.SERVER) {
+            index.countRefusal();
+        }
+    }
+
     /** Submits writes. Completes when the tree reflects them, or the state that made them fail. */
     CompletionStage<List<TreeWriteResult>> write(Caller caller, TreeRequest.Builder request) {
+        countIfRefused(caller);
         if (index.isDropped()) {
             return CompletableFuture.failedFuture(index.unavailable());
         }

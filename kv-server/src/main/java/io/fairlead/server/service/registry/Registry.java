@@ -375,8 +375,13 @@ public final class Registry {
     private CompletionStage<RegistrySnapshot> snapshot(Caller caller, Need need, Freshness freshness) {
         return replica.read(caller, need, freshness, Length.SHORT, store -> store.currentRevision())
                 .thenCompose(revision -> freshness == Freshness.LOCAL
-                        ? localSnapshot()
-                        : localSnapshot().thenCompose(any -> cache.awaitRevision(revision)));
+                        ? snapshotFor(caller)
+                        : snapshotFor(caller).thenCompose(any -> cache.awaitRevision(revision)));
+    }
+
+    private CompletionStage<RegistrySnapshot> snapshotFor(Caller caller) {
+        cache.noteRead(caller);
+        return localSnapshot();
     }
 
     /** A snapshot, and a store revision at which it was current. The snapshot's own revision may be lower. */
@@ -386,7 +391,7 @@ public final class Registry {
     public CompletionStage<CurrentSnapshot> currentSnapshot(Caller caller, KeyRange range, Freshness freshness) {
         Freshness needed = replica.isWhole() ? freshness : Freshness.LINEARIZABLE;
         return replica.read(caller, Need.reading(range), needed, Length.SHORT, store -> store.currentRevision())
-                .thenCompose(revision -> localSnapshot()
+                .thenCompose(revision -> snapshotFor(caller)
                         .thenCompose(any -> cache.awaitRevision(revision))
                         .thenApply(snapshot -> new CurrentSnapshot(snapshot, Math.max(revision, snapshot.revision()))));
     }
@@ -394,10 +399,15 @@ public final class Registry {
     /** The instances of a range as they were at a revision. Those that have changed since must fit a response. */
     public CompletionStage<RegistrySnapshot> snapshotAt(Caller caller, KeyRange range, long revision) {
         return replica.read(
-                caller, Need.reading(range), Freshness.LOCAL, Length.LONG, store -> loadAt(store, range, revision));
+                caller,
+                Need.reading(range),
+                Freshness.LOCAL,
+                Length.LONG,
+                store -> loadAt(caller, store, range, revision));
     }
 
-    private RegistrySnapshot loadAt(KvStore store, KeyRange range, long revision) {
+    private RegistrySnapshot loadAt(Caller caller, KvStore store, KeyRange range, long revision) {
+        cache.noteRead(caller);
         RegistrySnapshot current = cache.snapshot();
         if (current == null) {
             throw cache.unavailable();
@@ -467,5 +477,18 @@ public final class Registry {
      */
     public void addListener(Consumer<List<RegistryEvent>> listener) {
         cache.addListener(listener);
+    }
+
+    /**
+     * Adds an action for whenever the snapshot is replaced or dropped, so that what was derived from it can be released.
+     * It must not block.
+     */
+    public void whenStale(Runnable action) {
+        cache.whenStale(action);
+    }
+
+    /** Whether the instances are not kept because they do not fit the heap. */
+    public boolean isDropped() {
+        return cache.isDropped();
     }
 }

@@ -13,6 +13,7 @@ import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.limits.IndexAllowance;
+import io.fairlead.server.limits.RetainedVersions;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -55,6 +56,8 @@ final class RegistryCache implements WatchListener {
     private final Worker worker;
     private final SelfPreservation selfPreservation;
     private final List<Consumer<List<RegistryEvent>>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> staleListeners = new CopyOnWriteArrayList<>();
+    private final RetainedVersions versions;
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
     private final WatchStream stream;
     private volatile @Nullable State state;
@@ -74,6 +77,7 @@ final class RegistryCache implements WatchListener {
         this.clock = clock;
         this.worker = worker;
         this.selfPreservation = selfPreservation;
+        this.versions = new RetainedVersions(replica.memory());
         this.index = replica.indexes().add("service registry", InstanceKey.KEY_PREFIX, new GrowthEstimator());
         this.stream = replica.watch(Caller.SERVER, this);
         load();
@@ -120,6 +124,7 @@ final class RegistryCache implements WatchListener {
             selfPreservation.onLoaded(
                     (int) snapshot.instances().filter(one -> one.lease() != 0).count());
             publish(snapshot, all.revision());
+            onReplaced(snapshot.heapBytes(), known.heapBytes(), 0);
             stream.create(
                     new WatchSpec(InstanceKey.all(), all.revision() + 1, false, true, true, MAX_BATCH_BYTES, false));
         }
@@ -128,11 +133,31 @@ final class RegistryCache implements WatchListener {
     }
 
     private void drop(long heapBytes, long revision, long startNanos) {
+        State before = state;
         isWatching = false;
         state = null;
         selfPreservation.onUnloaded();
         index.drop(heapBytes, revision, startNanos, replica.nanoTime());
         waiters.removeIf(this::tryComplete);
+        onReplaced(0, before == null ? 0 : before.snapshot.heapBytes(), 0);
+    }
+
+    private void onReplaced(long heapBytes, long replacedBytes, long copiedBytes) {
+        versions.advance(heapBytes, replacedBytes, copiedBytes);
+        staleListeners.forEach(Runnable::run);
+    }
+
+    /** Adds an action for whenever the snapshot is replaced or dropped. It must not block. */
+    void whenStale(Runnable action) {
+        staleListeners.add(action);
+    }
+
+    /** Records a read: its response may keep the current snapshot alive, or it is refused because there is none. */
+    void noteRead(Caller caller) {
+        caller.noteRead(versions.current());
+        if (index.isDropped() && caller != Caller.SERVER) {
+            index.countRefusal();
+        }
     }
 
     /** Whether the instances are not kept because they do not fit the heap. */
@@ -142,7 +167,7 @@ final class RegistryCache implements WatchListener {
 
     /** The error for a request that needs a snapshot while there is none. */
     RuntimeException unavailable() {
-        return index.isDropped() ? index.unavailable() : replica.incomplete();
+        return index.isDropped() ? index.unavailable() : replica.loading("the service registry");
     }
 
     /** The current snapshot; null until the instances are loaded and the watch has started. */
@@ -222,6 +247,7 @@ final class RegistryCache implements WatchListener {
             return;
         }
         publish(next, Math.max(before.revision, events.isCut() ? 0 : events.revision()));
+        onReplaced(next.heapBytes(), builder.replacedBytes(), builder.copiedBytes());
 
         if (!registryEvents.isEmpty()) {
             listeners.forEach(listener -> listener.accept(registryEvents));

@@ -124,10 +124,15 @@ public final class RegistrySnapshot {
 
     /** Builds the next snapshot from an existing one, sharing the unmodified services. <b>Threads:</b> one. */
     static final class Builder {
+        private static final int REFERENCE_BYTES = 4;
+        private static final int MAP_ENTRY_BYTES = 40;
+
         private final RegistrySnapshot before;
         private final Map<ServiceKey, Changes> modified = new HashMap<>();
         private long revision;
         private long heapBytes;
+        private long replacedBytes;
+        private long copiedBytes;
 
         /** The new values of a service's instances; null for those that are removed. */
         private record Changes(Service before, SortedMap<String, @Nullable RegisteredInstance> byId) {}
@@ -170,13 +175,25 @@ public final class RegistrySnapshot {
             RegisteredInstance old =
                     changes.byId.containsKey(key.id()) ? changes.byId.get(key.id()) : changes.before.find(key.id());
             changes.byId.put(key.id(), null);
-            heapBytes -= HeapSizes.of(old);
+            long oldBytes = HeapSizes.of(old);
+            heapBytes -= oldBytes;
+            replacedBytes += oldBytes;
             return old;
         }
 
         /** Records that there are no other changes up to this revision. */
         void advanceTo(long atRevision) {
             revision = Math.max(revision, atRevision);
+        }
+
+        /** The size of the instances and services that have been removed or replaced. Valid after {@link #build}. */
+        long replacedBytes() {
+            return replacedBytes;
+        }
+
+        /** The size of the arrays and maps that {@link #build} has copied. */
+        long copiedBytes() {
+            return copiedBytes;
         }
 
         RegistrySnapshot build() {
@@ -186,13 +203,17 @@ public final class RegistrySnapshot {
             for (Changes changes : modified.values()) {
                 Service service = changes.before.with(changes.byId);
                 int shard = shardOf(service.key());
+                copiedBytes +=
+                        (long) REFERENCE_BYTES * changes.before.instances().size();
                 if (!copied.get(shard)) {
+                    copiedBytes += (long) MAP_ENTRY_BYTES * shards.get(shard).size();
                     copied.set(shard);
                     shards.set(shard, new HashMap<>(shards.get(shard)));
                 }
                 if (service.instances().isEmpty()) {
                     shards.get(shard).remove(service.key());
                     bytes -= HeapSizes.of(service.key());
+                    replacedBytes += HeapSizes.of(service.key());
                 } else {
                     shards.get(shard).put(service.key(), service);
                 }

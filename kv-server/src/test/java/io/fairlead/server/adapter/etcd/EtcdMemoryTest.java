@@ -4,6 +4,7 @@ import static io.fairlead.server.TestMember.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.util.JsonFormat;
 import io.fairlead.kv.proto.LeaderRequest;
 import io.fairlead.kv.proto.LeaderResponse;
 import io.fairlead.kv.proto.LockRequest;
@@ -23,6 +24,9 @@ import io.fairlead.server.api.proto.reflection.v1.ServerReflectionRequest;
 import io.fairlead.server.api.proto.reflection.v1.ServerReflectionResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.MemoryBudget.Use;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +36,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What etcd's clients make a member keep is charged to its memory budget. */
 class EtcdMemoryTest {
@@ -189,6 +195,37 @@ class EtcdMemoryTest {
                 ServerReflectionResponse.getDefaultInstance())) {
             stream.send(ServerReflectionRequest.newBuilder().setHost(LONG_KEY).build());
             assertThat(stream.status().getDescription()).contains("reflection_request_bytes");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_lock_request_that_waits_over_http_is_charged_as_a_subscription(boolean isGrpcWeb) throws Exception {
+        LockRequest lock = LockRequest.newBuilder()
+                .setName(utf8(isGrpcWeb + "n".repeat(10_000)))
+                .build();
+        member.call("v3lockpb.Lock/Lock", lock, LockResponse.getDefaultInstance());
+        byte[] body = isGrpcWeb
+                ? ByteBuffer.allocate(5 + lock.getSerializedSize())
+                        .put((byte) 0)
+                        .putInt(lock.getSerializedSize())
+                        .put(lock.toByteArray())
+                        .array()
+                : utf8(JsonFormat.printer().print(lock)).toByteArray();
+        String head = isGrpcWeb
+                ? "POST /v3lockpb.Lock/Lock HTTP/1.1\r\nContent-Type: application/grpc-web"
+                : "POST /v3/lock/lock HTTP/1.1";
+
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port())) {
+            utf8(head + "\r\nHost: localhost\r\nContent-Length: " + body.length + "\r\n\r\n")
+                    .writeTo(socket.getOutputStream());
+            socket.getOutputStream().write(body);
+
+            Awaitility.await().pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
+                assertThat(memory.bytes(Use.SUBSCRIPTIONS))
+                        .isGreaterThan(LockQueue.waiterBytes(lock.getName(), utf8("")) + body.length);
+                assertThat(memory.bytes(Use.REQUESTS)).isZero();
+            });
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.fairlead.server.service.registry;
 
 import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,10 +18,17 @@ import io.fairlead.server.RegistryRules;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import io.fairlead.server.limits.IndexAllowance;
+import io.fairlead.server.limits.Limit;
 import io.fairlead.server.limits.MalformedRecords;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.MemoryLimits;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreOps;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
@@ -189,5 +197,70 @@ class IndexMemoryTest {
                                 store, InstanceKey.ofService("public", "DEFAULT_GROUP", service), from, 1000))
                 .toCompletableFuture()
                 .join();
+    }
+
+    private static long refusals() {
+        return MemoryLimits.GROUP.limits().stream()
+                .filter(limit -> limit.name().equals("loaded_index_bytes"))
+                .mapToLong(Limit::timesExceeded)
+                .sum();
+    }
+
+    @Test
+    @Tag("extended")
+    void a_registry_that_outgrows_the_heap_while_running_is_dropped_and_reported() {
+        putInstance("running", "a", 10_000).join();
+        eventually(() -> assertThat(hosts("running")).containsExactly("a"));
+        long before = refusals();
+
+        IndexAllowance.Index registry = replica.indexes().indexes().stream()
+                .filter(index -> index.prefix().toStringUtf8().equals(InstanceKey.KEY_PREFIX))
+                .findFirst()
+                .orElseThrow();
+        // Understating its size lets a write pass, as if a member with a larger heap had accepted it.
+        registry.tryHold(0);
+        ballast.tryHold(replica.indexes().ceilingBytes() - 5_000);
+        putInstance("running", "a", 9_000).join();
+
+        eventually(() -> assertThat(registry.isDropped()).isTrue());
+        HttpTester.Answer ready = http.send("GET", "/readyz?verbose");
+        assertThat(ready.status()).isEqualTo(200);
+        assertThat(ready.body()).contains("[!]loaded_index warning: the service registry needs", "-Xmx");
+        assertThat(refusals()).isEqualTo(before);
+        assertThat(http.send("GET", "/registry/v1/services").body()).contains("loaded_index_bytes");
+        assertThat(refusals()).isEqualTo(before + 1);
+
+        ballast.tryHold(0);
+        eventually(() ->
+                assertThat(http.send("GET", "/registry/v1/services").body()).contains("running"));
+    }
+
+    @Test
+    @Tag("extended")
+    void a_slow_reader_of_a_streamed_list_is_charged_for_the_instances_that_it_keeps_alive(EmbeddedKv kv)
+            throws IOException {
+        IntStream.range(0, 200)
+                .forEach(i -> putInstance("slow", "i" + i, 100_000).join());
+        MemoryBudget memory = replica.memory();
+        // Without memory for a cached response, the list is streamed from the snapshot.
+        try (MemoryBudget.Account others = memory.open(MemoryBudget.Use.RESPONSES);
+                Socket socket = new Socket()) {
+            others.charge(memory.maxBytes() - (1 << 20));
+            socket.setReceiveBufferSize(4 << 10);
+            socket.connect(new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(),
+                    kv.members().get(0).endpoint().getPort()));
+            ByteString.copyFromUtf8("GET /registry/v1/services/slow HTTP/1.1\r\nHost: localhost\r\n\r\n")
+                    .writeTo(socket.getOutputStream());
+            assertThat(socket.getInputStream().readNBytes(200)).asString(UTF_8).contains("chunked");
+            others.release(others.bytes());
+            assertThat(memory.bytes(MemoryBudget.Use.RESPONSES)).isLessThan(2 << 20);
+
+            removeBallastAndInstances();
+
+            eventually(
+                    () -> assertThat(memory.bytes(MemoryBudget.Use.RESPONSES)).isGreaterThan(200 * 100_000));
+        }
+        eventually(() -> assertThat(memory.bytes(MemoryBudget.Use.RESPONSES)).isZero());
     }
 }

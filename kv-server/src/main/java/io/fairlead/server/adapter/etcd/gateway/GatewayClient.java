@@ -5,6 +5,7 @@ import io.fairlead.server.transport.ClientCertificate;
 import io.fairlead.server.transport.ClientMemory;
 import io.fairlead.server.transport.ConnectionLimiter;
 import io.fairlead.server.transport.UnreadResponses;
+import io.fairlead.server.transport.WaitAccount;
 import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -13,6 +14,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ abstract class GatewayClient implements Caller {
     private final List<Runnable> finishActions = new ArrayList<>(2);
     private final Channel channel;
     private UnreadResponses.@Nullable Client unread;
+    private @Nullable WaitAccount waitAccount;
+    private LongSupplier releaseRequest = () -> 0;
 
     /**
      * Creates a client.
@@ -113,7 +117,21 @@ abstract class GatewayClient implements Caller {
     /** Starts the accounting of unread responses. Must be called first. */
     final void begin(ClientMemory memory) {
         unread = memory.responses().open(() -> ConnectionLimiter.close(channel));
+        waitAccount = new WaitAccount(memory.budget(), () -> releaseRequest.getAsLong());
+        whenFinished(waitAccount::close);
         onClose(() -> {});
+    }
+
+    /** Sets the action that releases the request's memory when the call starts to wait, and says how much that was. */
+    final void whenWaiting(LongSupplier action) {
+        releaseRequest = action;
+    }
+
+    @Override
+    public final void reserveForWait(long keptBytes) {
+        if (waitAccount != null) {
+            waitAccount.reserve(keptBytes);
+        }
     }
 
     /** Adds an action for the end of the call, for any reason. */

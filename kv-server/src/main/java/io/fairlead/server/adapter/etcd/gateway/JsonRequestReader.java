@@ -81,7 +81,7 @@ final class JsonRequestReader implements RequestAdmission.Listener {
         this.listener = listener;
     }
 
-    /** Starts reading. The only message of a unary call has a deadline from now on, and keeps its memory until the end. */
+    /** Starts reading. The only message of a unary call has a deadline from now on, and keeps its memory until it waits or ends. */
     void start(boolean unary) {
         isUnary = unary;
         client.whenFinished(this::releaseMemory);
@@ -89,7 +89,12 @@ final class JsonRequestReader implements RequestAdmission.Listener {
             reject(new RpcError(
                     Code.RESOURCE_EXHAUSTED, JsonObjectSplitter.tooLarge(client.contentLength(), rules.maxBytes())));
         } else if (unary) {
-            upload();
+            RequestAdmission.Upload request = upload();
+            client.whenWaiting(() -> {
+                long held = request.bytes();
+                request.close();
+                return held;
+            });
         }
         in.exceptionHandler(broken -> {
                     isStopped = true;

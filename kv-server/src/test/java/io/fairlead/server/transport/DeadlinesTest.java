@@ -1,0 +1,69 @@
+package io.fairlead.server.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.limits.MemoryBudget;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class DeadlinesTest {
+    private final MemoryBudget budget = MemoryBudget.forHeap();
+
+    private static void advance(EmbeddedChannel channel, long seconds) {
+        channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+        channel.runPendingTasks();
+    }
+
+    @Test
+    void headers_that_trickle_in_do_not_extend_their_deadline() {
+        long before = TransportLimits.HEAD_SECONDS.timesExceeded();
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.freezeTime();
+        ConnectionGuard.of(channel, budget);
+
+        advance(channel, TransportLimits.HEAD_SECONDS.max() - 1);
+        channel.writeInbound(Unpooled.wrappedBuffer("GET / HT".getBytes(UTF_8)));
+        assertThat(channel.isOpen()).isTrue();
+        advance(channel, 1);
+
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(TransportLimits.HEAD_SECONDS.timesExceeded()).isGreaterThan(before);
+    }
+
+    @Test
+    void a_client_that_reads_nothing_of_a_response_is_disconnected() throws Exception {
+        long before = TransportLimits.UNREAD_SECONDS.timesExceeded();
+        Vertx vertx = Vertx.vertx();
+        Promise<Void> closed = Promise.promise();
+        try (Socket socket = new Socket()) {
+            HttpServer server = FrameClient.get(vertx.createHttpServer()
+                    .requestHandler(request -> {
+                        request.connection().closeHandler(closed::tryComplete);
+                        new HttpResponseWriter(request, vertx.getOrCreateContext(), ClientMemory.of(budget), 50)
+                                .write(WebResponse.of(200, "", HttpBody.of(new byte[16 << 20])), closed::tryFail);
+                    })
+                    .listen(0, "127.0.0.1"));
+            socket.setReceiveBufferSize(4 << 10);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.actualPort()));
+            socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+
+            FrameClient.get(closed.future());
+
+            assertThat(TransportLimits.UNREAD_SECONDS.timesExceeded()).isGreaterThan(before);
+        } finally {
+            FrameClient.get(vertx.close());
+        }
+    }
+}
