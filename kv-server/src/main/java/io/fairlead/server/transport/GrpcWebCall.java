@@ -51,7 +51,8 @@ final class GrpcWebCall implements Reply {
         this.reader = new HttpBodyReader(request, context, memory.requests(), isText ? maxBytes / 3 * 4 + 4 : maxBytes);
         this.writer = new HttpResponseWriter(request, context, memory);
         this.waitAccount = new WaitAccount(memory.budget(), reader::release);
-        this.caller = new HttpCaller(method(), Protocol.ofCall(method()), request, writer.unread(), waitAccount::reserve);
+        this.caller =
+                new HttpCaller(method(), Protocol.ofCall(method()), request, writer.unread(), waitAccount::reserve);
         String token = request.getHeader("token");
         if (token != null) {
             caller.setToken(Caller.tokenIn(token));

@@ -68,7 +68,8 @@ class IndexMemoryTest {
                                         ByteString.copyFrom(InstanceKey.all().to())))
                         .build())
                 .join();
-        eventually(() -> assertThat(replica.indexes().neededBytes()).isLessThan(5_000));
+        // The ZooKeeper tree keeps the empty nodes of the services for another 30 s.
+        eventually(() -> assertThat(replica.indexes().neededBytes()).isLessThan(20_000));
     }
 
     private CompletableFuture<KvResult> write(RequestOp op) {
@@ -219,7 +220,7 @@ class IndexMemoryTest {
                 .orElseThrow();
         // Understating its size lets a write pass, as if a member with a larger heap had accepted it.
         registry.tryHold(0);
-        ballast.tryHold(replica.indexes().ceilingBytes() - 5_000);
+        ballast.tryHold(replica.indexes().ceilingBytes() - replica.indexes().neededBytes() - 5_000);
         putInstance("running", "a", 9_000).join();
 
         eventually(() -> assertThat(registry.isDropped()).isTrue());
