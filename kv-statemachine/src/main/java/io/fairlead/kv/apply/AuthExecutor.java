@@ -266,6 +266,9 @@ public final class AuthExecutor {
 
     private boolean changePassword(AuthUserChangePasswordRequest request) {
         User user = user(request.getName());
+        if (Accounts.isSpecial(user)) {
+            throw invalid("this name stands for an API token or for anonymous callers, which have no password");
+        }
         if (!user.getOptions().getNoPassword()) {
             put(user.toBuilder()
                     .setPassword(password(request.getHashedPassword()))

@@ -2,6 +2,7 @@ package io.fairlead.cli.kvctl;
 
 import io.fairlead.cli.kvctl.client.NettyPreloader;
 import io.fairlead.cli.kvctl.command.AlarmCommands;
+import io.fairlead.cli.kvctl.command.AnonymousCommands;
 import io.fairlead.cli.kvctl.command.AuthCommands;
 import io.fairlead.cli.kvctl.command.BenchCommand;
 import io.fairlead.cli.kvctl.command.CheckCommands;
@@ -30,6 +31,7 @@ import io.fairlead.cli.kvctl.command.PutCommand;
 import io.fairlead.cli.kvctl.command.RoleCommands;
 import io.fairlead.cli.kvctl.command.RollbackCommand;
 import io.fairlead.cli.kvctl.command.SnapshotCommands;
+import io.fairlead.cli.kvctl.command.TokenCommands;
 import io.fairlead.cli.kvctl.command.TopCommand;
 import io.fairlead.cli.kvctl.command.TxnCommand;
 import io.fairlead.cli.kvctl.command.UserCommands;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -99,6 +102,8 @@ public final class Kvctl {
             "auth",
             "user",
             "role",
+            "token",
+            "anonymous",
             "version",
             "completion");
 
@@ -140,6 +145,8 @@ public final class Kvctl {
             case "auth" -> new AuthCommands(session);
             case "user" -> new UserCommands(session);
             case "role" -> new RoleCommands(session);
+            case "token" -> new TokenCommands(session);
+            case "anonymous" -> new AnonymousCommands(session);
             case "lock" -> new LockCommand(session, extractProgramArguments());
             case "elect" -> new ElectCommand(session);
             case "check" -> new CheckCommands(session);
@@ -201,7 +208,7 @@ public final class Kvctl {
                 .setColorScheme(session.terminal().colorScheme())
                 .setDefaultValueProvider(
                         argument -> argument instanceof OptionSpec option && GlobalOptions.isGlobal(option)
-                                ? session.environment(environmentVariableName(option))
+                                ? environmentValue(option)
                                 : null)
                 .setParameterExceptionHandler((wrong, all) -> handleUsageError(wrong))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -259,6 +266,18 @@ public final class Kvctl {
                     CommandException.BAD_ARGUMENTS, "bad number of arguments (found separator --, but no commands)");
         }
         return program;
+    }
+
+    /** Credentials on the command line take precedence over the other kind of credentials in the environment. */
+    private @Nullable String environmentValue(OptionSpec option) {
+        String name = option.longestName();
+        boolean isOverridden =
+                (name.equals("--user") && isGiven("--token")) || (name.equals("--token") && isGiven("--user"));
+        return isOverridden ? null : session.environment(environmentVariableName(option));
+    }
+
+    private boolean isGiven(String option) {
+        return arguments.stream().anyMatch(argument -> argument.equals(option) || argument.startsWith(option + "="));
     }
 
     private static String environmentVariableName(OptionSpec option) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.fairlead.cli.recovery.ForceNewCluster;
 import io.fairlead.kv.FeatureLevel;
@@ -13,6 +14,7 @@ import io.fairlead.raft.Survivor;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.RestoredCluster;
+import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.consul.ConsulCalls;
 import io.fairlead.server.embedded.EmbeddedKv;
@@ -121,6 +123,54 @@ class RestoreClientsTest {
                 .map(member -> member.getName() + "=" + member.getPeerURLs(0))
                 .sorted()
                 .collect(Collectors.joining(","));
+    }
+
+    @Test
+    void grants_tokens_and_anonymous_roles_survive_a_restart_and_a_restore() throws Exception {
+        try (EmbeddedKv kv = EmbeddedKv.builder().directory(directory).start()) {
+            EmbeddedMember member = kv.members().get(0);
+            Teams teams = Teams.enable(http(member))
+                    .user("orders", "write document orders*")
+                    .role("open", "read document orders.yml")
+                    .anonymous("http", "open");
+            String[] token = Teams.bearer(teams.token("kept", "orders"));
+            String[] revoked = Teams.bearer(teams.token("revoked", "orders"));
+            teams.call("DELETE", "/auth/v1/tokens/revoked", "");
+            List<String> lists = List.of("/auth/v1/roles/orders/grants", "/auth/v1/tokens", "/auth/v1/anonymous");
+            List<String> before = lists.stream()
+                    .map(path -> teams.call("GET", path, "").body())
+                    .toList();
+            Runnable assertUnchanged = () -> {
+                HttpTester http = http(member);
+                assertThat(lists.stream()
+                                .map(path ->
+                                        http.send("GET", path, "", teams.root()).body()))
+                        .isEqualTo(before);
+                assertThat(http.send("PUT", DOCUMENT, "a: 1", token).status()).isEqualTo(200);
+                assertThat(http.send("PUT", "/config/v1/documents/billing", "a", token)
+                                .status())
+                        .isEqualTo(403);
+                assertThat(http.send("GET", DOCUMENT, "", revoked).status()).isEqualTo(401);
+                assertThat(http.send("GET", DOCUMENT).body()).isEqualTo("a: 1");
+                assertThat(http.send("PUT", DOCUMENT, "a: 2").status()).isEqualTo(401);
+            };
+
+            member.kill();
+            kv.heal();
+            assertUnchanged.run();
+
+            Path backup = directory.resolve("backup.db");
+            try (Client client = Client.builder()
+                            .endpoints(kv.endpoints())
+                            .user(ByteSequence.from("root", UTF_8))
+                            .password(ByteSequence.from("root", UTF_8))
+                            .build();
+                    OutputStream out = Files.newOutputStream(backup)) {
+                client.getMaintenanceClient().snapshot(out).get(60, TimeUnit.SECONDS);
+            }
+            restore(kv, backup);
+            assertUnchanged.run();
+        }
     }
 
     @Test

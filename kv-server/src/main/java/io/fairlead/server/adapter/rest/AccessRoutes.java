@@ -2,6 +2,8 @@ package io.fairlead.server.adapter.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.server.api.http.WebException;
@@ -20,6 +22,7 @@ import io.fairlead.server.service.access.ApiTokenStore;
 import io.fairlead.server.service.access.ApiTokenStore.Token;
 import io.fairlead.server.service.access.Grants;
 import io.fairlead.server.service.access.Grants.Grant;
+import io.fairlead.server.service.access.Identity;
 import io.fairlead.server.service.access.Resource;
 import io.fairlead.server.service.access.ResourceType;
 import java.time.Clock;
@@ -61,7 +64,8 @@ final class AccessRoutes {
     }
 
     void addTo(WebRoutes routes) {
-        routes.add("GET", ROOT + "/roles/{role}/grants", request -> explained(listGrants(request), ""))
+        routes.add("GET", ROOT + "/self", this::self)
+                .add("GET", ROOT + "/roles/{role}/grants", request -> explained(listGrants(request), ""))
                 .add("POST", ROOT + "/roles/{role}/grants", forRoot(this::grant))
                 .add("DELETE", ROOT + "/roles/{role}/grants", forRoot(this::revokeGrant))
                 .add("GET", ROOT + "/tokens", this::listTokens)
@@ -75,6 +79,25 @@ final class AccessRoutes {
     /** The store checks the permission again; this check comes before the request is parsed. */
     private WebHandler forRoot(WebHandler handler) {
         return request -> replica.require(request.caller(), Need.ROOT).thenCompose(allowed -> handler.handle(request));
+    }
+
+    private CompletionStage<WebResponse> self(WebRequest request) {
+        return Identity.of(replica, request.caller())
+                .thenApply(identity -> new JsonLists(RegistryJson.object()
+                                .put("user", identity.rights().user())
+                                .put("root", identity.rights().isRoot())
+                                .put("anonymous", identity.rights().isAnonymous()))
+                        .add("roles", identity::roles, TextNode::valueOf)
+                        .add("readable", identity::readable, AccessRoutes::json)
+                        .toResponse());
+    }
+
+    /** The fields of a range request of the etcd API, which has no empty key. */
+    private static JsonNode json(KeyRange range) {
+        byte[] to = range.to();
+        return RegistryJson.object()
+                .put("key", range.from().length == 0 ? new byte[1] : range.from())
+                .put("rangeEnd", to == null ? new byte[1] : to);
     }
 
     private CompletionStage<WebResponse> listGrants(WebRequest request) {
@@ -160,8 +183,8 @@ final class AccessRoutes {
             String value = imported == null ? ApiTokens.generate() : imported;
             return explained(
                     RegistryRoutes.validated(() -> tokens.create(request.caller(), token, value))
-                            .thenApply(done -> respond(
-                                            201, imported == null ? json(token).put("token", value) : json(token))
+                            .thenApply(stored -> respond(
+                                            201, imported == null ? json(stored).put("token", value) : json(stored))
                                     .withHeader("cache-control", "no-store")),
                     "the user does not exist");
         });
@@ -170,8 +193,8 @@ final class AccessRoutes {
     private static Duration parseTtl(String text) {
         return Durations.parse(text)
                 .filter(ttl -> ttl.toSeconds() > 0 && ttl.compareTo(MAX_TTL) <= 0)
-                .orElseThrow(
-                        () -> new WebException(400, "'ttl' must be a duration from 1s to 100 years, such as 720h"));
+                .orElseThrow(() ->
+                        new WebException(400, "'ttl' must be a duration from 1s to 100 years, such as 90d or 720h"));
     }
 
     private CompletionStage<WebResponse> revokeToken(WebRequest request) {
@@ -265,6 +288,8 @@ final class AccessRoutes {
                             new WebException(404, "the role has no grant of exactly this resource");
                         case USER_NOT_FOUND -> new WebException(404, ifUserNotFound);
                         case USER_EXISTS -> new WebException(409, "a token or user with this name already exists");
+                        // A new cluster reaches the feature level a moment after its start.
+                        case NOT_CAPABLE -> new WebException(503, String.valueOf(refused.getMessage()));
                         default -> refused;
                     });
         });

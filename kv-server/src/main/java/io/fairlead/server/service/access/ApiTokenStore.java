@@ -1,16 +1,20 @@
 package io.fairlead.server.service.access;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.ChangeAccessRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.proto.UserAddOptions;
 import io.fairlead.server.auth.ApiTokens;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +51,13 @@ public final class ApiTokenStore {
     }
 
     /**
-     * Stores a token with the hash of its value.
+     * Stores a token with the hash of its value. Repeating a request with the same value succeeds, so that a client can
+     * retry after a lost response.
      *
+     * @return a stage with the stored token
      * @throws IllegalArgumentException naming what is wrong with the token, but never its value
      */
-    public CompletionStage<?> create(Caller caller, Token token, String value) {
+    public CompletionStage<Token> create(Caller caller, Token token, String value) {
         if (!NAME.matcher(token.name()).matches()) {
             throw new IllegalArgumentException("'name' must have from 1 to 128 letters, digits and characters out of "
                     + "._@- and start with a letter or digit");
@@ -76,7 +82,36 @@ public final class ApiTokenStore {
                         .setUser(token.user())
                         .setCreatedMillis(token.created().toEpochMilli())
                         .setExpiresMillis(expires == null ? 0 : expires.toEpochMilli()));
-        return commands.change(caller, ChangeAccessRequest.newBuilder().setPutUser(record));
+        return commands.change(caller, ChangeAccessRequest.newBuilder().setPutUser(record))
+                .thenApply(done -> token)
+                .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof RefusedException refused
+                                && refused.reason() == KvError.USER_EXISTS
+                        ? findRepeated(caller, token, value)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletionStage<Token> findRepeated(Caller caller, Token token, String value) {
+        return commands.read(caller, Need.ROOT, accounts -> {
+            User record = ApiTokens.find(value, accounts);
+            if (record == null || !isRepetition(token, describe(record))) {
+                throw RefusedException.of(KvError.USER_EXISTS);
+            }
+            return describe(record);
+        });
+    }
+
+    private static boolean isRepetition(Token requested, Token stored) {
+        Instant expires = stored.expires();
+        return requested.name().equals(stored.name())
+                && requested.user().equals(stored.user())
+                && requested.role().equals(stored.role())
+                && lifetimeMillis(requested) == lifetimeMillis(stored)
+                && (expires == null || expires.isAfter(requested.created()));
+    }
+
+    private static long lifetimeMillis(Token token) {
+        Instant expires = token.expires();
+        return expires == null ? 0 : expires.toEpochMilli() - token.created().toEpochMilli();
     }
 
     /** Lists all tokens by name, including those that have expired. */

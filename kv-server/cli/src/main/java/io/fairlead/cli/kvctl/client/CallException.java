@@ -33,6 +33,11 @@ public final class CallException extends CommandException {
         return reason;
     }
 
+    /** Whether the object of the request does not exist. */
+    public boolean isNotFound() {
+        return status == GrpcStatus.NOT_FOUND;
+    }
+
     /** Whether the member does not answer, or not in time; else it has refused. */
     boolean isUnavailableOrTimedOut() {
         return status == GrpcStatus.UNAVAILABLE || status == GrpcStatus.DEADLINE_EXCEEDED;

@@ -44,6 +44,7 @@ public final class ClusterClient implements AutoCloseable {
      * How to come to the members.
      *
      * @param user null for nobody in particular
+     * @param apiToken used instead of {@code user}; null if there is none
      * @param dialTimeout for each member
      * @param timeout for each command
      * @param keepAliveTime how often a silent connection is tried
@@ -54,6 +55,7 @@ public final class ClusterClient implements AutoCloseable {
             List<Endpoint> endpoints,
             ClientTlsConfig encryption,
             @Nullable Credentials user,
+            @Nullable String apiToken,
             Duration dialTimeout,
             Duration timeout,
             Duration keepAliveTime,
@@ -177,7 +179,10 @@ public final class ClusterClient implements AutoCloseable {
     private Map<String, String> metadata(Endpoint endpoint) {
         Map<String, String> metadata = new HashMap<>();
         Credentials user = config.user();
-        if (user != null) {
+        String apiToken = config.apiToken();
+        if (apiToken != null) {
+            metadata.put("token", apiToken);
+        } else if (user != null) {
             if (token == null) {
                 token = authenticate(endpoint, user);
             }

@@ -14,13 +14,13 @@ final class ErrorHints {
 
     private static String hintFor(GrpcStatus status, String reason) {
         if (reason.contains("user name is empty")) {
-            return "authentication is enabled: add --user NAME";
+            return "authentication is enabled: add --user NAME or --token TOKEN";
         }
         if (reason.contains("permission denied")) {
-            return "use another --user, or have an administrator run 'kvctl role grant-permission'";
+            return "use another --user, or have an administrator run 'kvctl role grant' or 'kvctl role grant-permission'";
         }
         if (reason.contains("invalid auth token")) {
-            return "the token has expired, or the password or the users have changed: run the command again";
+            return "an API token may be wrong, expired or revoked; with --user, run the command again";
         }
         if (reason.contains("no leader") || reason.contains("request timed out")) {
             return "the cluster may have lost its quorum: run 'kvctl endpoint status --cluster' to see which"

@@ -2,36 +2,67 @@ package io.fairlead.cli.kvctl.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.common.Sleeps;
 import io.fairlead.server.common.Json;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
-/** Reads Fairlead's own HTTP endpoints, which members serve in addition to the etcd API. etcd does not have them. */
+/**
+ * Calls Fairlead's own HTTP endpoints, which members serve in addition to the etcd API. etcd does not have them.
+ *
+ * <p><b>Threads:</b> one.
+ */
 public final class HttpApiClient {
+    private static final long RETRY_PAUSE_MILLIS = 200;
 
     private final ClusterClient.Config access;
+    private final Map<Endpoint, HttpClient> clients = new HashMap<>();
+    private boolean hasUnknownOutcome;
 
     public HttpApiClient(ClusterClient.Config access) {
         this.access = access;
+    }
+
+    /** Encodes a segment of a path, or a value in a query. */
+    public static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** A page of the first member that has it; empty if none does, as in a cluster of etcd. */
     public Optional<JsonNode> get(String path) {
         for (Endpoint endpoint : access.endpoints()) {
             try {
-                Optional<JsonNode> page = get(endpoint, path);
-                if (page.isPresent()) {
-                    return page;
+                HttpResponse<String> response = exchange(endpoint, "GET", path, null);
+                if (response.statusCode() == 401 || response.statusCode() == 403) {
+                    throw new CallException(endpoint, GrpcStatus.PERMISSION_DENIED, "permission denied", true);
+                }
+                JsonNode page = parse(response);
+                if (response.statusCode() == 200 && !page.isMissingNode()) {
+                    return Optional.of(page);
                 }
             } catch (IOException e) {
                 // The next one may be up.
@@ -40,31 +71,125 @@ public final class HttpApiClient {
         return Optional.empty();
     }
 
-    private Optional<JsonNode> get(Endpoint endpoint, String path) throws IOException {
-        SslContext tls = access.encryption().contextFor(endpoint);
-        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(access.dialTimeout());
-        if (tls instanceof JdkSslContext java) {
-            client.sslContext(java.context());
+    /**
+     * Sends a request that is safe to repeat. Every member is tried once. Members that respond but are unavailable, as
+     * during an election, are tried again until the command timeout.
+     *
+     * @return the body of the response; a missing node if it has none
+     * @throws CallException if a member rejects the request, or none completes it
+     */
+    public JsonNode send(String method, String path, @Nullable JsonNode body) {
+        long deadline = System.nanoTime() + access.timeout().toNanos();
+        hasUnknownOutcome = false;
+        while (true) {
+            CallException unavailable = null;
+            CallException unreachable = null;
+            for (Endpoint endpoint : access.endpoints()) {
+                try {
+                    HttpResponse<String> response = exchange(endpoint, method, path, body);
+                    if (response.statusCode() / 100 == 2) {
+                        return parse(response);
+                    }
+                    if (response.statusCode() < 500 || response.statusCode() == 507) {
+                        throw failure(endpoint, response);
+                    }
+                    hasUnknownOutcome |= response.statusCode() != 503;
+                    unavailable = failure(endpoint, response);
+                } catch (IOException e) {
+                    boolean wasSent = !(e instanceof ConnectException
+                            || e instanceof HttpConnectTimeoutException
+                            || e instanceof SSLHandshakeException);
+                    hasUnknownOutcome |= wasSent;
+                    unreachable = new CallException(endpoint, GrpcStatus.UNAVAILABLE, describe(e), wasSent);
+                }
+            }
+            if (unavailable == null || deadline - System.nanoTime() <= 0) {
+                throw unavailable == null ? Objects.requireNonNull(unreachable) : unavailable;
+            }
+            Sleeps.sleepMillis(RETRY_PAUSE_MILLIS);
         }
+    }
+
+    /** Whether an attempt of the last {@link #send} may have been applied without a response that says so. */
+    public boolean hasUnknownOutcome() {
+        return hasUnknownOutcome;
+    }
+
+    private static CallException failure(Endpoint endpoint, HttpResponse<String> response) {
+        int status = response.statusCode();
+        String error = parse(response).path("error").asText("");
+        if (status == 404 && (error.isEmpty() || error.startsWith("path not found"))) {
+            return new CallException(
+                    endpoint,
+                    GrpcStatus.UNIMPLEMENTED,
+                    "the endpoint does not support this command: it is etcd, or an older release of Fairlead",
+                    true);
+        }
+        return new CallException(
+                endpoint,
+                status == 404 ? GrpcStatus.NOT_FOUND : GrpcStatus.UNKNOWN,
+                error.isEmpty() ? "HTTP status " + status : error,
+                true);
+    }
+
+    private static String describe(IOException failure) {
+        if (failure instanceof HttpTimeoutException) {
+            return "no response";
+        }
+        if (failure instanceof ConnectException) {
+            return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                            .anyMatch(UnresolvedAddressException.class::isInstance)
+                    ? "unknown host"
+                    : "connection refused";
+        }
+        return failure instanceof SSLException
+                ? MemberConnection.describeFailure(failure)
+                : "the connection was closed without a response: the member may have stopped, or require TLS";
+    }
+
+    private static JsonNode parse(HttpResponse<String> response) {
+        try {
+            return Json.MAPPER.readTree(response.body());
+        } catch (JsonProcessingException e) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    private HttpResponse<String> exchange(Endpoint endpoint, String method, String path, @Nullable JsonNode body)
+            throws IOException {
+        SslContext tls = access.encryption().contextFor(endpoint);
         URI address =
                 URI.create((tls == null ? "http://" : "https://") + endpoint.host() + ":" + endpoint.port() + path);
         HttpRequest.Builder request = HttpRequest.newBuilder(address).timeout(access.timeout());
+        if (body == null) {
+            request.method(method, BodyPublishers.noBody());
+        } else {
+            request.method(method, BodyPublishers.ofString(body.toString())).header("Content-Type", "application/json");
+        }
         ClusterClient.Credentials user = access.user();
-        if (user != null) {
+        if (access.apiToken() != null) {
+            request.header("Authorization", "Bearer " + access.apiToken());
+        } else if (user != null) {
             byte[] login = (user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
             request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
         }
+        access.journal().accept(method + " " + path + " at " + endpoint);
         try {
-            HttpResponse<String> response = client.build().send(request.build(), HttpResponse.BodyHandlers.ofString());
-            if (response.statusCode() == 401 || response.statusCode() == 403) {
-                throw new CallException(endpoint, GrpcStatus.PERMISSION_DENIED, "permission denied", true);
-            }
-            return response.statusCode() == 200 ? Optional.of(Json.MAPPER.readTree(response.body())) : Optional.empty();
-        } catch (JsonProcessingException e) {
-            return Optional.empty();
+            return clients.computeIfAbsent(endpoint, any -> newClient(tls))
+                    .send(request.build(), HttpResponse.BodyHandlers.ofString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandException(CommandException.INTERRUPTED, "interrupted");
         }
+    }
+
+    private HttpClient newClient(@Nullable SslContext tls) {
+        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(access.dialTimeout());
+        if (tls instanceof JdkSslContext java) {
+            client.sslContext(java.context());
+        } else if (tls == null) {
+            client.version(HttpClient.Version.HTTP_1_1); // One request does not pay for an upgrade to HTTP/2.
+        }
+        return client.build();
     }
 }

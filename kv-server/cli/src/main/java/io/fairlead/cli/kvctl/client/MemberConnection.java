@@ -100,7 +100,7 @@ final class MemberConnection implements AutoCloseable {
         }
     }
 
-    private static String describeFailure(@Nullable Throwable failure) {
+    static String describeFailure(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof UnknownHostException) {

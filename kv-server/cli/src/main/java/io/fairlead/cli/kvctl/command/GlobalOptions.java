@@ -4,6 +4,7 @@ import io.fairlead.cli.kvctl.client.ClientTlsConfig;
 import io.fairlead.cli.kvctl.client.ClusterClient;
 import io.fairlead.cli.kvctl.client.Endpoint;
 import io.fairlead.cli.kvctl.client.SrvDiscovery;
+import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.PasswordPrompt;
 import io.fairlead.cli.kvctl.output.Terminal;
 import java.io.File;
@@ -34,7 +35,8 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "DOMAIN",
             description = "Discover the members from the DNS SRV records of this domain instead of using --endpoints.")
-    @Nullable String domain;
+    @Nullable
+    String domain;
 
     @Option(
             names = "--discovery-srv-name",
@@ -71,35 +73,49 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "NAME[:PASSWORD]",
             description = "User to authenticate as. Prompts for the password if none is given.")
-    @Nullable String user;
+    @Nullable
+    String user;
 
     @Option(
             names = "--password",
             scope = ScopeType.INHERIT,
             paramLabel = "PASSWORD",
             description = "Password of the user in --user.")
-    @Nullable String password;
+    @Nullable
+    String password;
+
+    @Option(
+            names = "--token",
+            scope = ScopeType.INHERIT,
+            paramLabel = "TOKEN",
+            description = "API token to authenticate with, instead of --user. Prefer the environment variable"
+                    + " KVCTL_TOKEN, because other users of this machine can see arguments.")
+    @Nullable
+    String token;
 
     @Option(
             names = "--cacert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "CA certificates for verifying the members' TLS certificates.")
-    @Nullable File authorities;
+    @Nullable
+    File authorities;
 
     @Option(
             names = "--cert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "Client certificate for mutual TLS. Requires --key.")
-    @Nullable File certificate;
+    @Nullable
+    File certificate;
 
     @Option(
             names = "--key",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "Private key of the client certificate in --cert.")
-    @Nullable File key;
+    @Nullable
+    File key;
 
     @Option(
             names = "--insecure-skip-tls-verify",
@@ -165,7 +181,7 @@ public final class GlobalOptions {
     @Option(
             names = "--debug",
             scope = ScopeType.INHERIT,
-            description = "Print the method and endpoint of each gRPC request to standard error.")
+            description = "Print the method and endpoint of each request to standard error.")
     boolean debug;
 
     @Option(
@@ -182,6 +198,7 @@ public final class GlobalOptions {
 
     /** How to come to the members. */
     ClusterClient.Config clientConfig(Terminal terminal) {
+        String apiToken = apiToken();
         return new ClusterClient.Config(
                 resolveEndpoints().stream()
                         .map(String::strip)
@@ -189,6 +206,7 @@ public final class GlobalOptions {
                         .toList(),
                 new ClientTlsConfig(authorities, certificate, key, trustsAnybody, !mayBePlain),
                 credentials(terminal),
+                apiToken,
                 dialTimeout,
                 commandTimeout,
                 keepAliveTime,
@@ -200,6 +218,23 @@ public final class GlobalOptions {
         return domain == null || domain.isEmpty()
                 ? endpoints
                 : new SrvDiscovery(domain, cluster, takesPlain).endpoints(SrvDiscovery.SYSTEM);
+    }
+
+    private @Nullable String apiToken() {
+        if (token == null || token.isBlank()) {
+            return null;
+        }
+        if (user != null && !user.isEmpty()) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS,
+                    "both a user and an API token are set: use either --user (KVCTL_USER, ETCDCTL_USER) or --token (KVCTL_TOKEN)");
+        }
+        String value = token.strip();
+        if (!value.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            throw new CommandException(
+                    CommandException.BAD_OPTION, "invalid API token: it must be printable ASCII without spaces");
+        }
+        return value;
     }
 
     private ClusterClient.@Nullable Credentials credentials(Terminal terminal) {

@@ -1,7 +1,10 @@
 package io.fairlead.cli.kvctl.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.client.RequestRange;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.common.LosslessUtf8;
@@ -22,15 +25,18 @@ import io.fairlead.kv.proto.AuthRoleListResponse;
 import io.fairlead.kv.proto.AuthRoleRevokePermissionRequest;
 import io.fairlead.kv.proto.AuthRoleRevokePermissionResponse;
 import io.fairlead.kv.proto.Permission;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kvctl role}. */
-@Command(name = "role", description = "Manages roles, which grant permissions to read and write keys.")
+@Command(name = "role", description = "Manages roles, which grant access to services, documents, znodes and keys.")
 public final class RoleCommands {
     private final CommandContext session;
 
@@ -100,6 +106,90 @@ public final class RoleCommands {
     }
 
     @Command(
+            description = "Grants a role access to a resource in all protocols. Write access includes reading. An"
+                    + " earlier grant of the same resource is replaced.",
+            footer = {
+                "  kvctl role grant orders write service 'orders-*' --namespace prod",
+                "  kvctl role grant orders read document shared.yml",
+                "  kvctl role grant orders write znode /services/orders"
+            })
+    void grant(
+            @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.") String role,
+            @Parameters(index = "1", paramLabel = "read|write", description = "The access to allow.") String access,
+            @Parameters(index = "2", paramLabel = "TYPE", description = ResourceArguments.TYPES) String type,
+            @Parameters(
+                            index = "3..*",
+                            arity = "0..*",
+                            paramLabel = "NAME",
+                            hideParamSyntax = true,
+                            description = ResourceArguments.NAME)
+                    @Nullable
+                    List<String> names,
+            @Mixin ResourceArguments resource) {
+        ObjectNode request = resource.toJson(type, names, "grant-permission", session.terminal());
+        AccessApi api = new AccessApi(session);
+        JsonNode grant = api.change("POST", grantsOf(role), request.put("access", access));
+        api.printLine(
+                grant,
+                "Role " + role + " may " + grant.path("access").asText() + " " + ResourceArguments.describe(grant));
+    }
+
+    @Command(
+            description = "Revokes a grant from a role. Specify the resource exactly as it was granted.",
+            footer = "  kvctl role revoke orders service 'orders-*' --namespace prod")
+    void revoke(
+            @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.") String role,
+            @Parameters(index = "1", paramLabel = "TYPE", description = ResourceArguments.TYPES) String type,
+            @Parameters(
+                            index = "2..*",
+                            arity = "0..*",
+                            paramLabel = "NAME",
+                            hideParamSyntax = true,
+                            description = ResourceArguments.NAME)
+                    @Nullable
+                    List<String> names,
+            @Mixin ResourceArguments resource) {
+        if (type.equals("read") || type.equals("write")) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS,
+                    "'role revoke' removes the whole grant: omit '" + type
+                            + "'\n  to keep read access, grant it again with 'read'");
+        }
+        ObjectNode fields = resource.toJson(type, names, "revoke-permission", session.terminal());
+        String query = fields.propertyStream()
+                .map(field -> field.getKey() + "="
+                        + HttpApiClient.encode(field.getValue().asText()))
+                .collect(Collectors.joining("&"));
+        AccessApi api = new AccessApi(session);
+        api.change("DELETE", grantsOf(role) + "?" + query, null);
+        api.printLine(fields, "Grant of " + ResourceArguments.describe(fields) + " is revoked from role " + role);
+    }
+
+    @Command(
+            description = "Lists the grants of a role, and its other permissions on keys.",
+            footer = "  kvctl role grants orders")
+    void grants(@Parameters(paramLabel = "ROLE", description = "The name of the role.") String role) {
+        AccessApi api = new AccessApi(session);
+        JsonNode all = api.get(grantsOf(role));
+        List<JsonNode> rows = Stream.concat(
+                        all.path("grants").valueStream(),
+                        all.path("keyPermissions").valueStream().map(RoleCommands::keyRow))
+                .toList();
+        api.printRows(all, rows, "access", "type", "name", "namespace", "group");
+    }
+
+    private static JsonNode keyRow(JsonNode permission) {
+        String key = permission.path("key").asText().replace("\0", "");
+        String end = permission.path("rangeEnd").asText();
+        String range = end.isEmpty() ? key : "[" + key + ", " + (end.equals("\0") ? "<open ended>" : end + ")");
+        return permission.<ObjectNode>deepCopy().put("type", "etcd keys").put("name", range);
+    }
+
+    private static String grantsOf(String role) {
+        return "/roles/" + AccessApi.segment("ROLE", role) + "/grants";
+    }
+
+    @Command(
             name = "grant-permission",
             description = "Grants a role permission to read or write a key or a range of keys.",
             footer = {
@@ -112,7 +202,8 @@ public final class RoleCommands {
             @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range if END is given.")
                     String key,
             @Parameters(paramLabel = "END", arity = "0..1", description = "The end of the key range (exclusive).")
-                    @Nullable String end,
+                    @Nullable
+                    String end,
             @Option(names = "--prefix", description = "Select all keys that have KEY as their prefix.") boolean prefix,
             @Option(
                             names = "--from-key",
@@ -158,7 +249,8 @@ public final class RoleCommands {
             @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range if END is given.")
                     String key,
             @Parameters(paramLabel = "END", arity = "0..1", description = "The end of the key range (exclusive).")
-                    @Nullable String end,
+                    @Nullable
+                    String end,
             @Option(names = "--prefix", description = "Select all keys that have KEY as their prefix.") boolean prefix,
             @Option(
                             names = "--from-key",

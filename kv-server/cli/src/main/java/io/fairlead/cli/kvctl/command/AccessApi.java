@@ -1,0 +1,120 @@
+package io.fairlead.cli.kvctl.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.output.CommandResult;
+import io.fairlead.cli.kvctl.output.FieldPrinter;
+import io.fairlead.cli.kvctl.output.Table;
+import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.server.common.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the routes below {@code /auth/v1} and prints their results. All of them are safe to repeat after a failover. */
+final class AccessApi {
+    private static final String ROOT = "/auth/v1";
+
+    private final CommandContext context;
+    private final HttpApiClient http;
+
+    AccessApi(CommandContext context) {
+        // Checked before the request, because a new token cannot be printed a second time.
+        if (!Set.of("simple", "table", "json", "fields").contains(context.options().form)) {
+            throw new CommandException(
+                    CommandException.BAD_OPTION, "unsupported output format: use simple, table, json or fields");
+        }
+        this.context = context;
+        this.http = new HttpApiClient(context.options().clientConfig(context.terminal()));
+    }
+
+    /** Encodes an argument as a segment of a path. */
+    static String segment(String label, String argument) {
+        if (argument.isEmpty() || argument.equals(".") || argument.equals("..")) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "invalid " + label + " '" + argument + "'");
+        }
+        return HttpApiClient.encode(argument);
+    }
+
+    JsonNode get(String path) {
+        return http.send("GET", ROOT + path, null);
+    }
+
+    /** Makes a change. {@code remedy} says what to do if it is not known whether the change was applied. */
+    JsonNode change(String method, String path, @Nullable JsonNode body, String remedy) {
+        try {
+            return http.send(method, ROOT + path, body);
+        } catch (CallException e) {
+            if (!http.hasUnknownOutcome()) {
+                throw e;
+            }
+            if (method.equals("DELETE") && e.isNotFound()) {
+                context.terminal().warn("Note: a response was lost, and the retry found nothing left to remove");
+                return Json.MAPPER.missingNode();
+            }
+            throw new CommandException(
+                    e.exitCode(), e.getMessage() + "\n  the change may have been applied: " + remedy);
+        }
+    }
+
+    JsonNode change(String method, String path, @Nullable JsonNode body) {
+        return change(method, path, body, "it is safe to run the command again");
+    }
+
+    /** Prints one object, which is {@code line} in the simple format. */
+    void printLine(JsonNode json, String line) {
+        List<String> columns = json.propertyStream().map(Map.Entry::getKey).toList();
+        context.print(new Result(json, List.of(json), columns, line));
+    }
+
+    /** Prints {@code json} in the JSON format, and otherwise the given fields of {@code rows}. */
+    void printRows(JsonNode json, Iterable<JsonNode> rows, String... columns) {
+        context.print(new Result(json, rows, List.of(columns), null));
+    }
+
+    private record Result(
+            JsonNode json,
+            Iterable<JsonNode> rows,
+            List<String> columns,
+            @Nullable String line) implements CommandResult {
+        @Override
+        public void printSimple(Terminal terminal) {
+            if (line == null) {
+                toTable().printSimple(terminal);
+            } else {
+                terminal.println(line);
+            }
+        }
+
+        @Override
+        public void printFields(FieldPrinter fields) {
+            for (JsonNode row : rows) {
+                columns.forEach(column -> fields.text(column, cell(row.path(column))));
+                fields.blank();
+            }
+        }
+
+        @Override
+        public Object toJson() {
+            return Json.MAPPER.convertValue(json, Object.class);
+        }
+
+        @Override
+        public Table toTable() {
+            Table table = new Table(columns.toArray(String[]::new)).alignLeft();
+            rows.forEach(row -> table.row(
+                    columns.stream().map(column -> cell(row.path(column))).toArray(String[]::new)));
+            return table;
+        }
+
+        private static String cell(JsonNode value) {
+            return value.isArray()
+                    ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(" "))
+                    : value.asText();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.fairlead.cli.kvctl.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.server.common.Json;
+import io.fairlead.server.service.access.ResourceType;
+import java.io.File;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The arguments that select the resource of a grant. The member validates the names. */
+final class ResourceArguments {
+    static final String TYPES = "The type of resource: namespace, group, service, document, znode or consul-key.";
+    static final String NAME = "The name of the resource. A trailing * makes it a prefix; put it in quotes.";
+
+    private static final String QUOTE = "put the name in quotes, as in 'orders-*', or use --prefix";
+
+    @Option(
+            names = "--namespace",
+            paramLabel = "NAMESPACE",
+            description = "The namespace of a group, service or document. Default: public.")
+    @Nullable
+    String namespace;
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description = "The group of a service or document. Default: DEFAULT_GROUP.")
+    @Nullable
+    String group;
+
+    @Option(names = "--prefix", description = "Select all resources whose name starts with NAME.")
+    boolean isPrefix;
+
+    /**
+     * Returns the fields of the resource.
+     *
+     * @param names all arguments after the type; more than one is usually a pattern that the shell has expanded
+     * @param keyCommand the command that does the same for raw keys
+     */
+    ObjectNode toJson(String type, @Nullable List<String> names, String keyCommand, Terminal terminal) {
+        if (names != null && names.size() > 1) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS,
+                    "expected one NAME, but got " + names.size() + "\n  if the shell has replaced a * with file names, "
+                            + QUOTE);
+        }
+        String label = type.toLowerCase(Locale.ROOT);
+        List<String> labels =
+                Arrays.stream(ResourceType.values()).map(ResourceType::label).toList();
+        if (!labels.contains(label)) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS,
+                    "invalid resource type '" + type + "': use " + String.join(", ", labels)
+                            + "\n  for etcd keys, use 'kvctl role " + keyCommand + "'");
+        }
+        if (names == null || names.isEmpty()) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS, "the NAME of the " + label + " is missing; '*' selects all");
+        }
+        String name = names.get(0);
+        if (!isPrefix && !name.startsWith("/") && new File(name).exists()) {
+            terminal.warn("Note: '" + name + "' is also a file here. If the shell has replaced a * with it, " + QUOTE);
+        }
+        ObjectNode json = Json.MAPPER.createObjectNode().put("type", label);
+        if (namespace != null) {
+            json.put("namespace", namespace);
+        }
+        if (group != null) {
+            json.put("group", group);
+        }
+        return json.put("name", isPrefix && !name.endsWith("*") ? name + "*" : name);
+    }
+
+    /** Describes a resource in a sentence. */
+    static String describe(JsonNode resource) {
+        String scope = Stream.of("namespace", "group")
+                .filter(resource::has)
+                .map(field -> field + " " + resource.get(field).asText())
+                .collect(Collectors.joining(", "));
+        return resource.path("type").asText() + " " + resource.path("name").asText()
+                + (scope.isEmpty() ? "" : " (" + scope + ")");
+    }
+}

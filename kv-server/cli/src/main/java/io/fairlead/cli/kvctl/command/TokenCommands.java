@@ -1,0 +1,139 @@
+package io.fairlead.cli.kvctl.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.server.auth.ApiTokens;
+import io.fairlead.server.common.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kvctl token}. */
+@Command(name = "token", description = "Manages API tokens, which are long-lived credentials for programs.")
+public final class TokenCommands {
+    /** More than any token, so that the member rejects a longer input. */
+    private static final int MAX_INPUT_BYTES = 4096;
+
+    private final CommandContext context;
+
+    public TokenCommands(CommandContext context) {
+        this.context = context;
+    }
+
+    @Command(
+            description = "Creates an API token and prints it. The cluster stores only its hash, so it cannot be shown"
+                    + " again.",
+            footer = {
+                "  kvctl token create orders-prod --role orders --ttl 90d",
+                "  kvctl token create alice-laptop --for-user alice",
+                "  kvctl token create legacy --role orders --from-file consul.token"
+            })
+    void create(
+            @Parameters(index = "0", paramLabel = "NAME", description = "The name of the token.") String name,
+            @Parameters(index = "1..*", arity = "0..*", hidden = true) @Nullable List<String> unexpected,
+            @Option(names = "--role", paramLabel = "ROLE", description = "The role that the token has.") @Nullable
+                    String role,
+            @Option(names = "--for-user", paramLabel = "USER", description = "The user that the token acts as.")
+                    @Nullable
+                    String user,
+            @Option(
+                            names = "--ttl",
+                            paramLabel = "TIME",
+                            description = "The lifetime of the token, such as 90d or 720h. Default: no expiry.")
+                    @Nullable
+                    String ttl,
+            @Option(
+                            names = "--from-file",
+                            paramLabel = "FILE",
+                            description = "Import an existing value, such as a Consul token, from a file. With -, read"
+                                    + " it from standard input.")
+                    @Nullable
+                    String file) {
+        if (unexpected != null && !unexpected.isEmpty()) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS,
+                    "expected only the NAME of the token\n  to import a value, use --from-file; other users of this"
+                            + " machine can see arguments");
+        }
+        if ((role == null) == (user == null)) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS, "a token needs either --role ROLE or --for-user USER");
+        }
+        AccessApi api = new AccessApi(context);
+        // The value is chosen here, so that a retry after a lost response creates the same token.
+        String value = file == null ? ApiTokens.generate() : read(file);
+        ObjectNode request = Json.MAPPER
+                .createObjectNode()
+                .put("name", name)
+                .put("role", role)
+                .put("user", user)
+                .put("ttl", ttl)
+                .put("token", value);
+        if (file != null) {
+            api.printLine(api.change("POST", "/tokens", request), "Token " + name + " imported");
+            return;
+        }
+        JsonNode created = api.change(
+                "POST", "/tokens", request, "if 'kvctl token list' shows the token, revoke it and create it again");
+        ObjectNode result = Json.MAPPER.createObjectNode();
+        created.forEachEntry(result::set);
+        api.printLine(result.put("token", value), value);
+    }
+
+    private String read(String file) {
+        try (InputStream in = file.equals("-") ? context.terminal().in() : Files.newInputStream(Path.of(file))) {
+            String text = new String(in.readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
+            String value = text.replace("\uFEFF", "").strip(); // Editors on Windows add a byte order mark.
+            if (value.isEmpty()) {
+                throw new CommandException(CommandException.BAD_INPUT, "the input of --from-file is empty");
+            }
+            return value;
+        } catch (NoSuchFileException e) {
+            // The name is not repeated, because it may be the token itself.
+            throw new CommandException(
+                    CommandException.BAD_OPTION,
+                    "--from-file: no such file; give a file that contains the token, or -");
+        } catch (IOException e) {
+            throw new CommandException(CommandException.BAD_OPTION, "--from-file: " + FileErrors.describe(e));
+        }
+    }
+
+    @Command(description = "Lists all API tokens, without their values.", footer = "  kvctl token list")
+    void list() {
+        AccessApi api = new AccessApi(context);
+        JsonNode all = api.get("/tokens");
+        api.printRows(
+                all,
+                all.path("tokens").valueStream().map(TokenCommands::row).toList(),
+                "name",
+                "role",
+                "user",
+                "created",
+                "expires");
+    }
+
+    private static JsonNode row(JsonNode token) {
+        String expires = token.path("expires").asText("never");
+        return token.<ObjectNode>deepCopy()
+                .put("expires", token.path("expired").asBoolean() ? expires + " (expired)" : expires);
+    }
+
+    @Command(
+            description = "Revokes an API token. Its requests are rejected and its watches end at once.",
+            footer = "  kvctl token revoke orders-prod")
+    void revoke(@Parameters(paramLabel = "NAME", description = "The name of the token.") String name) {
+        AccessApi api = new AccessApi(context);
+        api.change("DELETE", "/tokens/" + AccessApi.segment("NAME", name), null);
+        api.printLine(Json.MAPPER.createObjectNode().put("name", name), "Token " + name + " revoked");
+    }
+}

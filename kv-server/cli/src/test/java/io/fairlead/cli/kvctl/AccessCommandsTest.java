@@ -1,0 +1,188 @@
+package io.fairlead.cli.kvctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.fairlead.server.FreePort;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.Teams;
+import io.fairlead.server.TestMember;
+import io.fairlead.server.common.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The commands for grants, API tokens and anonymous roles. */
+@Tag("extended")
+@TestInstance(Lifecycle.PER_CLASS)
+class AccessCommandsTest {
+    private TestMember member;
+    private HttpTester http;
+    private Teams teams;
+    private Map<String, String> environment;
+
+    /** Passes each request on to the member, and closes the connection instead of responding. */
+    private HttpServer lossy;
+
+    @BeforeAll
+    void start() throws IOException {
+        member = new TestMember();
+        http = new HttpTester(member.port());
+        teams = Teams.enable(http).user("reader", "read consul-key app/");
+        environment =
+                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "KVCTL_TOKEN", teams.token("tests", "root"));
+        lossy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        lossy.createContext("/", exchange -> {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            http.send(exchange.getRequestMethod(), exchange.getRequestURI().toString(), body, teams.root());
+            exchange.close();
+        });
+        lossy.start();
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        lossy.stop(0);
+        member.close();
+    }
+
+    private CommandRun run(String input, String command) {
+        return CommandRun.kvctl(environment, input, command.split(" ", -1));
+    }
+
+    private String output(String command) {
+        CommandRun run = run("", command);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out();
+    }
+
+    private String lossyEndpoint() {
+        return " --endpoints=127.0.0.1:" + lossy.getAddress().getPort();
+    }
+
+    @Test
+    void grants_are_added_listed_and_revoked() {
+        teams.role("a/b+c");
+
+        assertThat(output("role grant a/b+c write service Orders- --prefix --namespace prod"))
+                .isEqualTo("Role a/b+c may write service orders-* (namespace prod, group DEFAULT_GROUP)\n");
+        output("role grant-permission a/b+c read --prefix k/");
+        assertThat(output("role grants a/b+c"))
+                .isEqualTo("write, service, orders-*, prod, DEFAULT_GROUP\nread, etcd keys, [k/, k0), , \n");
+        output("role revoke a/b+c service orders-* --namespace prod");
+        assertThat(output("role grants a/b+c -w json")).startsWith("{\"role\":\"a/b+c\",\"grants\":[],");
+    }
+
+    @Test
+    void a_token_is_printed_alone_and_authenticates_until_it_is_revoked() {
+        String printed = output("token create ci --role reader");
+        String token = " --token=" + printed.strip();
+
+        assertThat(printed).matches("flt_\\p{XDigit}+\n");
+        assertThat(output("get app/a" + token)).isEmpty();
+        assertThat(run("", "put app/a 1" + token).err()).contains("permission denied");
+        assertThat(output("role grants reader" + token)).startsWith("read, consul-key, app/*");
+        assertThat(output("token list")).contains("ci, reader, , ").doesNotContain(printed.strip());
+        assertThat(run("new\n", "user passwd token:ci --interactive=false").err())
+                .contains("have no password");
+        output("token revoke ci");
+        assertThat(run("", "get app/a" + token).err()).contains("invalid auth token", "revoked");
+    }
+
+    @Test
+    void a_ttl_may_be_given_in_days() throws IOException {
+        var token = Json.MAPPER.readTree(output("token create quarter --for-user reader --ttl 90d -w json"));
+
+        assertThat(token.get("token").asText()).startsWith("flt_");
+        assertThat(Instant.parse(token.get("expires").asText()))
+                .isEqualTo(Instant.parse(token.get("created").asText()).plus(Duration.ofDays(90)));
+    }
+
+    @Test
+    void an_imported_token_is_not_printed_and_only_the_same_import_can_be_repeated() {
+        String value = "4f1c2b9e-7a35-4d08-9c61-0e5d8b3a7f42";
+        String command = "token create legacy --from-file - --role ";
+
+        assertThat(run(value + "\r\n", command + "reader").out()).isEqualTo("Token legacy imported\n");
+        assertThat(http.send("GET", "/v1/kv/app/a", "", "X-Consul-Token", value).status())
+                .isEqualTo(404);
+        assertThat(run(value, command + "reader").exitCode()).isZero();
+        assertThat(run(value, command + "root").err()).contains("already exists");
+        assertThat(run(value, command + "reader --ttl 1h").err()).contains("already exists");
+        assertThat(run(value + "0", command + "reader").err()).contains("already exists");
+    }
+
+    @Test
+    void anonymous_roles_are_set_listed_and_removed() {
+        assertThat(run("", "anonymous set xds eurka --role reader").err()).contains("invalid protocol 'eurka'");
+        output("anonymous set dns consul --role reader");
+        assertThat(output("anonymous list")).isEqualTo("consul, reader\ndns, reader\n");
+        output("anonymous remove dns");
+        assertThat(output("anonymous list -w json")).isEqualTo("{\"roles\":{\"consul\":\"reader\"}}\n");
+    }
+
+    @Test
+    void changes_succeed_at_the_next_endpoint_after_a_lost_response() {
+        String both = lossyEndpoint() + ",127.0.0.1:" + FreePort.next() + ",127.0.0.1:" + member.port();
+        teams.role("retried");
+
+        output("role grant retried read consul-key r/" + both);
+        String token =
+                output("token create retried --role retried --ttl 1h" + both).strip();
+
+        assertThat(output("get r/a --token " + token)).isEmpty();
+        assertThat(output("role revoke retried consul-key r/" + both)).contains("is revoked");
+        assertThat(output("token revoke retried" + both)).isEqualTo("Token retried revoked\n");
+    }
+
+    @Test
+    void a_token_is_not_printed_if_its_creation_was_never_confirmed() {
+        CommandRun run = run("", "token create unconfirmed --role reader" + lossyEndpoint());
+
+        assertThat(run.out()).isEmpty();
+        assertThat(run.err()).contains("may have been applied", "revoke it").doesNotContain("flt_");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "role grant reader read service a.txt b.txt | put the name in quotes",
+                "role grant reader read service pom.xml --namespace * | is also a file here",
+                "role grant reader read /key | role grant-permission",
+                "role grant reader read service | NAME of the service is missing",
+                "role grant reader fly service a | must be read or write",
+                "role grant nobody read service a | the role does not exist",
+                "role revoke reader service a | no grant of exactly this resource",
+                "role revoke reader read service a | omit 'read'",
+                "token create t | either --role",
+                "token create t SECRET --role reader | use --from-file",
+                "token create t --role reader --from-file SECRET | no such file",
+                "token create t --role reader --from-file - | is empty",
+                "token create t --role reader --ttl 90 | such as 90d",
+                "token create t --role reader -w protobuf | unsupported output format",
+                "token create t --for-user nobody | the user does not exist",
+                "token revoke nothing | no token has this name",
+                "token list --user reader:reader | permission denied",
+                "token list --user reader:reader --token SECRET | both a user and an API token",
+                "anonymous set dns --role root | cannot have the root role"
+            })
+    void an_error_names_its_cause_and_no_secret(String command, String cause) {
+        CommandRun run = run("", command);
+
+        assertThat(run.err()).contains(cause).doesNotContain("SECRET");
+        assertThat(run.exitCode()).isNotZero();
+    }
+}
