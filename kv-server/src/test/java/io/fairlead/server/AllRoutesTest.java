@@ -72,7 +72,7 @@ class AllRoutesTest {
             HttpTester http = new HttpTester(member.port());
             Set<String> served = new TreeSet<>();
             for (Route route : member.routes().all()) {
-                if (route.template().matches("/(registry|config|cluster)/.*")) {
+                if (route.template().matches("/(registry|config|cluster|auth)/.*")) {
                     served.add(route.method() + " " + route.template());
                 }
             }

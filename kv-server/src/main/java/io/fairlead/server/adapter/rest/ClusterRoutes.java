@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -27,18 +28,21 @@ import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.registry.InstanceKey;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * The REST routes for cluster-wide diagnostics: {@code /cluster/v1/...}, the watchers of a service, and the readers of
- * a document.
+ * a document. Entries about other users' clients are shown only to root, and to those who may write the service or
+ * document that the clients use.
  *
  * <p><b>Threads:</b> any.
  */
@@ -128,10 +132,14 @@ public final class ClusterRoutes {
                             .mapToLong(one -> parse(one).path("applied").asLong())
                             .max()
                             .orElse(0);
+                    // The peer port has no authentication, so its address is not shown to anonymous callers.
+                    boolean isAnonymous = replica.rights(request.caller()).isAnonymous();
                     return jsonResponse(perMember(responses, (member, one) -> {
                         one.put("isLearner", member.getIsLearner());
                         one.set("clientURLs", Json.MAPPER.valueToTree(member.getClientURLsList()));
-                        one.set("peerURLs", Json.MAPPER.valueToTree(member.getPeerURLsList()));
+                        one.set(
+                                "peerURLs",
+                                Json.MAPPER.valueToTree(isAnonymous ? List.of() : member.getPeerURLsList()));
                         if (one.path("answers").asBoolean()) {
                             one.put("behind", newest - one.path("applied").asLong());
                         }
@@ -146,8 +154,9 @@ public final class ClusterRoutes {
     }
 
     private CompletionStage<WebResponse> slowCalls(WebRequest request) {
-        return queryAllMembers(request, Need.ROOT, PeerDiagnosticsEndpoints.SLOW)
-                .thenApply(responses -> jsonResponse(mergeLists("calls", responses)));
+        return queryAllMembers(request, Need.USER, PeerDiagnosticsEndpoints.SLOW)
+                .thenApply(
+                        responses -> jsonResponse(mergeLists("calls", responses, visibleTo(request, Rights::isRoot))));
     }
 
     /** Returns the revision that was current {@code at} a time, or the times of the given {@code revisions}. */
@@ -189,7 +198,8 @@ public final class ClusterRoutes {
                 request.query().find("group").orElse(InstanceKey.DEFAULT_GROUP),
                 request.parameter("service"));
         return queryAllMembers(request, Need.reading(range), PeerDiagnosticsEndpoints.watchersUri(range))
-                .thenApply(responses -> jsonResponse(mergeLists("watchers", responses)));
+                .thenApply(responses -> jsonResponse(
+                        mergeLists("watchers", responses, visibleTo(request, rights -> rights.mayWrite(range)))));
     }
 
     /** Lists the clients that have read a document and those that watch it. */
@@ -203,8 +213,23 @@ public final class ClusterRoutes {
                 + encoded(document.group()) + "&document=" + encoded(document.name());
         return queryAllMembers(request, Need.reading(range), uri)
                 .thenCompose(readers -> query(PeerDiagnosticsEndpoints.watchersUri(range))
-                        .thenApply(watchers ->
-                                jsonResponse(mergeLists("readers", readers).setAll(mergeLists("watchers", watchers)))));
+                        .thenApply(watchers -> {
+                            Predicate<JsonNode> isVisible = visibleTo(request, rights -> rights.mayWrite(range));
+                            return jsonResponse(mergeLists("readers", readers, isVisible)
+                                    .setAll(mergeLists("watchers", watchers, isVisible)));
+                        }));
+    }
+
+    /** Selects all entries or the caller's own. Anonymous callers share one user name, so they have no own entries. */
+    private Predicate<JsonNode> visibleTo(WebRequest request, Predicate<Rights> maySeeAll) {
+        Rights rights = replica.rights(request.caller());
+        if (rights.isAnonymous()) {
+            return entry -> false;
+        }
+        return maySeeAll.test(rights)
+                ? entry -> true
+                : entry -> !rights.user().isEmpty()
+                        && rights.user().equals(entry.path("user").asText());
     }
 
     private static String encoded(String text) {
@@ -212,13 +237,16 @@ public final class ClusterRoutes {
     }
 
     /** Merges the members' lists into one, and labels each entry with its member. */
-    private ObjectNode mergeLists(String name, Map<Long, String> responses) {
+    private ObjectNode mergeLists(String name, Map<Long, String> responses, Predicate<JsonNode> isVisible) {
         ObjectNode result = JsonNodeFactory.instance.objectNode();
         ArrayNode all = result.putArray(name);
         for (Member member : fanOut.members()) {
             String own = responses.get(member.getID());
             if (own != null) {
-                parse(own).forEach(one -> all.add(((ObjectNode) one).put("member", member.getName())));
+                parse(own)
+                        .valueStream()
+                        .filter(isVisible)
+                        .forEach(one -> all.add(((ObjectNode) one).put("member", member.getName())));
             }
         }
         return result;

@@ -4,12 +4,14 @@ info:
   title: Fairlead
   version: '1'
   description: >-
-    The HTTP API of Fairlead's service registry, config center and cluster diagnostics. Every member serves
-    every endpoint on its client port. When authentication is enabled, send a user name and password with
-    HTTP Basic authentication, or put a token from `POST /v3/auth/authenticate` into the `Authorization` header.
+    The HTTP API of Fairlead's service registry, config center, cluster diagnostics and access control. Every
+    member serves every endpoint on its client port. When authentication is enabled, send a user name and password with
+    HTTP Basic authentication, or send an API token, or a token from `POST /v3/auth/authenticate`, as
+    `Authorization: Bearer TOKEN`.
 security:
   - {}
   - basic: []
+  - bearer: []
 tags:
   - name: Service discovery
     description: >-
@@ -37,6 +39,10 @@ tags:
     description: A canary (gray) release gives a new version of a document to selected clients only.
   - name: Cluster diagnostics
     description: Inspect the members of the cluster.
+  - name: Access control
+    description: >-
+      Manage grants, API tokens and anonymous roles. When authentication is enabled, this requires the `root` role,
+      unless an endpoint says otherwise. Users and roles are created through the etcd API.
   - name: OpenAPI
     description: The machine-readable description of this API.
 paths:
@@ -125,7 +131,8 @@ paths:
       summary: List the watchers of a service
       description: >-
         Lists the connections that are notified when the service changes, at most 1000 per member. Clients
-        that only poll are not listed.
+        that only poll are not listed. A user who may not write the service sees only its own connections, and an
+        anonymous caller sees none.
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -704,7 +711,8 @@ paths:
       summary: List the clients of a document
       description: >-
         Shows which version each client last received, and which connections watch the document. Each member
-        reports at most 1000 readers and 1000 watchers.
+        reports at most 1000 readers and 1000 watchers. A user who may not write the document sees only its own
+        watchers, and an anonymous caller sees nothing.
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -893,8 +901,8 @@ paths:
       tags: [Cluster diagnostics]
       summary: List slow requests
       description: >-
-        Lists the recent slow requests of all members. When authentication is enabled, this requires the `root`
-        role.
+        Lists the recent slow requests of all members. A user without the `root` role sees only its own
+        requests, and an anonymous caller sees none.
       responses:
         '200':
           description: >-
@@ -934,8 +942,241 @@ paths:
                 type: object
         default:
           $ref: '#/components/responses/Problem'
+  /auth/v1/self:
+    get:
+      tags: [Access control]
+      summary: Get the identity of the caller
+      description: >-
+        Every caller may request this, also with an API token or an anonymous role.
+      responses:
+        '200':
+          description: >-
+            The user, its roles and the keys that it may read.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Identity'
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/roles/{role}/grants:
+    parameters:
+      - name: role
+        in: path
+        required: true
+        description: >-
+          The role name.
+        schema:
+          type: string
+    get:
+      tags: [Access control]
+      summary: List the grants of a role
+      description: >-
+        The caller needs this role or the `root` role.
+      responses:
+        '200':
+          description: >-
+            The grants, and all other permissions of the role.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RoleGrants'
+        '404':
+          description: >-
+            The role does not exist.
+        default:
+          $ref: '#/components/responses/Problem'
+    post:
+      tags: [Access control]
+      summary: Grant a resource to a role
+      description: >-
+        Replaces an earlier grant of the same resource, so the request is safe to repeat.
+      requestBody:
+        required: true
+        description: The resource and the access to allow.
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/Grant'
+      responses:
+        '200':
+          description: >-
+            The grant, with its defaults filled in.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Grant'
+        '404':
+          description: >-
+            The role does not exist.
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Access control]
+      summary: Revoke a grant
+      description: >-
+        Name the resource exactly as it was granted. Other grants that overlap it stay in effect.
+      parameters:
+        - name: type
+          in: query
+          required: true
+          description: >-
+            The type of resource.
+          schema:
+            $ref: '#/components/schemas/ResourceType'
+        - name: name
+          in: query
+          required: true
+          description: >-
+            The name of the resource.
+          schema:
+            type: string
+        - name: namespace
+          in: query
+          description: >-
+            The namespace of a group, service or document. Default: `public`.
+          schema:
+            type: string
+        - name: group
+          in: query
+          description: >-
+            The group of a service or document. Default: `DEFAULT_GROUP`, or `*` if the namespace is a prefix.
+          schema:
+            type: string
+      responses:
+        '204':
+          description: >-
+            The grant was revoked.
+        '404':
+          description: >-
+            The role does not exist, or has no grant of exactly this resource.
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/tokens:
+    get:
+      tags: [Access control]
+      summary: List API tokens
+      responses:
+        '200':
+          description: >-
+            All tokens, including those that have expired, without their values.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Tokens'
+        default:
+          $ref: '#/components/responses/Problem'
+    post:
+      tags: [Access control]
+      summary: Create or import an API token
+      description: >-
+        A request that has a `token` is safe to repeat. If the response to a request without one is lost, revoke
+        the token and create it again.
+      requestBody:
+        required: true
+        description: The name, and either a user or a role.
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/NewToken'
+      responses:
+        '201':
+          description: >-
+            The token. Its value is included only if the member has generated it.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Token'
+        '404':
+          description: >-
+            The user or role does not exist.
+        '409':
+          description: >-
+            A different token has this name.
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/tokens/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: >-
+          The token name.
+        schema:
+          type: string
+    delete:
+      tags: [Access control]
+      summary: Revoke an API token
+      responses:
+        '204':
+          description: >-
+            The token was revoked.
+        '404':
+          description: >-
+            No token has this name.
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/anonymous:
+    get:
+      tags: [Access control]
+      summary: List anonymous roles
+      responses:
+        '200':
+          description: >-
+            An object whose field `roles` maps each protocol that has an anonymous role to that role.
+          content:
+            application/json:
+              schema:
+                type: object
+        default:
+          $ref: '#/components/responses/Problem'
+  /auth/v1/anonymous/{protocol}:
+    parameters:
+      - name: protocol
+        in: path
+        required: true
+        description: >-
+          The protocol.
+        schema:
+          type: string
+          enum: [http, etcd, etcd-v2, eureka, consul, nacos, zookeeper, spring-config, dns, xds]
+    put:
+      tags: [Access control]
+      summary: Set the anonymous role of a protocol
+      description: >-
+        Callers of the protocol that send no credentials get this role.
+      requestBody:
+        required: true
+        description: The role.
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AnonymousRole'
+      responses:
+        '204':
+          description: >-
+            The role was set.
+        '404':
+          description: >-
+            The role does not exist.
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Access control]
+      summary: Remove the anonymous role of a protocol
+      responses:
+        '204':
+          description: >-
+            The protocol requires credentials again.
+        '404':
+          description: >-
+            The protocol has no anonymous role.
+        default:
+          $ref: '#/components/responses/Problem'
 components:
   securitySchemes:
+    bearer:
+      type: http
+      scheme: bearer
     basic:
       type: http
       scheme: basic
@@ -1911,3 +2152,188 @@ components:
                   format: int64
                 description: The size of the store.
           description: One entry per member.
+    Identity:
+      type: object
+      description: The caller of a request.
+      properties:
+        user:
+          type: string
+          description: >-
+            The user name. It is `token:NAME` for a token with a role, `anonymous:http` for an anonymous caller,
+            and empty if authentication is disabled.
+        root:
+          type: boolean
+          description: >-
+            Whether the caller may do everything.
+        anonymous:
+          type: boolean
+          description: >-
+            Whether the caller has the anonymous role.
+        roles:
+          type: array
+          items:
+            type: string
+          description: >-
+            The roles of the user.
+        readable:
+          type: array
+          items:
+            type: object
+            properties:
+              key:
+                type: string
+                format: byte
+                description: >-
+                  The first key, in base64.
+              rangeEnd:
+                type: string
+                format: byte
+                description: >-
+                  The key after the last one, in base64. A single zero byte means that there is no end.
+          description: >-
+            The key ranges that the caller may read, in key order.
+    ResourceType:
+      type: string
+      description: The type of resource that a grant applies to.
+      enum: [namespace, group, service, document, znode, consul-key]
+    Grant:
+      type: object
+      description: Access to a resource.
+      required: [type, name, access]
+      properties:
+        type:
+          allOf:
+            - $ref: '#/components/schemas/ResourceType'
+          description: >-
+            The type of resource.
+        name:
+          type: string
+          description: >-
+            The name of the resource. A trailing `*` makes it a prefix. It must be `*` if the namespace or group
+            is a prefix.
+        namespace:
+          type: string
+          description: >-
+            The namespace of a group, service or document. Default: `public`.
+        group:
+          type: string
+          description: >-
+            The group of a service or document. Default: `DEFAULT_GROUP`, or `*` if the namespace is a prefix.
+        access:
+          type: string
+          enum: [read, write]
+          description: >-
+            The access to allow. `write` includes reading.
+    RoleGrants:
+      type: object
+      description: Everything that a role allows.
+      properties:
+        role:
+          type: string
+          description: >-
+            The role name.
+        grants:
+          type: array
+          items:
+            $ref: '#/components/schemas/Grant'
+          description: >-
+            The grants by resource.
+        keyPermissions:
+          type: array
+          items:
+            type: object
+            properties:
+              key:
+                type: string
+                description: >-
+                  The first key.
+              rangeEnd:
+                type: string
+                description: >-
+                  The key after the last one. Empty for a single key.
+              access:
+                type: string
+                enum: [read, write, readwrite]
+                description: >-
+                  The permission type, as in etcd.
+          description: >-
+            The permissions on keys, including what is left of a grant that was changed with etcd's tools.
+    NewToken:
+      type: object
+      description: A request for an API token.
+      required: [name]
+      properties:
+        name:
+          type: string
+          description: >-
+            The name: 1 to 128 letters, digits and characters out of `._@-`.
+        user:
+          type: string
+          description: >-
+            The user that the token acts as.
+        role:
+          type: string
+          description: >-
+            The role that the token has.
+        ttl:
+          type: string
+          description: >-
+            The lifetime, such as `90d` or `720h`. Default: no expiry.
+        token:
+          type: string
+          description: >-
+            An existing value to import: 16 to 256 printable ASCII characters, without spaces and colons.
+            Default: a random value.
+    Token:
+      type: object
+      description: An API token.
+      properties:
+        name:
+          type: string
+          description: >-
+            The token name.
+        user:
+          type: string
+          description: >-
+            The user that the token acts as.
+        role:
+          type: string
+          description: >-
+            The role that the token has.
+        created:
+          type: string
+          format: date-time
+          description: >-
+            The time of creation.
+        expires:
+          type: string
+          format: date-time
+          description: >-
+            The time of expiry. Absent if the token does not expire.
+        expired:
+          type: boolean
+          description: >-
+            Whether the token has expired. Absent if it does not expire.
+        token:
+          type: string
+          description: >-
+            The generated value. Only the response that creates the token has it.
+    Tokens:
+      type: object
+      description: A list of API tokens.
+      properties:
+        tokens:
+          type: array
+          items:
+            $ref: '#/components/schemas/Token'
+          description: >-
+            The tokens, ordered by name.
+    AnonymousRole:
+      type: object
+      description: The role of callers without credentials.
+      required: [role]
+      properties:
+        role:
+          type: string
+          description: >-
+            The role name. It cannot be `root`.

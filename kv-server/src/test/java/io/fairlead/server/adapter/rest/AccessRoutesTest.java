@@ -190,6 +190,45 @@ class AccessRoutesTest {
     }
 
     @Test
+    void a_caller_can_look_up_its_own_roles_and_ranges() {
+        String[] token = tokenOfNewRole("self", "read consul-key a/");
+
+        assertThat(http.send("GET", "/auth/v1/self", "", token).json())
+                .hasToString(("{'user':'token:self','root':false,'anonymous':false,'roles':['self'],"
+                                + "'readable':[{'key':'YS8=','rangeEnd':'YTA='}]}")
+                        .replace('\'', '"'));
+        assertThat(asRoot("GET", "/auth/v1/self", "").body()).contains("[{\"key\":\"AA==\",\"rangeEnd\":\"AA==\"}]");
+    }
+
+    @Test
+    void only_those_who_may_write_a_document_see_the_clients_of_other_users() {
+        String document = "/config/v1/documents/watched";
+        String[] owner = tokenOfNewRole("owner", "write document watched");
+        String[] watcher = tokenOfNewRole("watcher", "read document watched");
+        String[] other = tokenOfNewRole("other", "read document watched");
+        http.send("PUT", document, "a", owner);
+        http.send("GET", document + "?client=watching-client", "", watcher);
+        teams.anonymous("http", "owner");
+        HttpTester.Events watch = http.events(document + "/events", watcher);
+        try (watch) {
+            AdapterSupport.eventually(() -> assertThat(
+                            http.send("GET", document + "/readers", "", owner).body())
+                    .contains("token:watcher", "watching-client"));
+
+            assertThat(http.send("GET", document + "/readers", "", watcher).body())
+                    .contains("token:watcher");
+            String nothing = "{\"readers\":[],\"watchers\":[]}\n";
+            assertThat(http.send("GET", document + "/readers", "", other).body())
+                    .isEqualTo(nothing);
+            assertThat(http.send("GET", document + "/readers").body()).isEqualTo(nothing);
+            assertThat(http.send("GET", "/cluster/v1/slow-calls").body()).isEqualTo("{\"calls\":[]}\n");
+            assertThat(http.send("GET", "/cluster/v1/members").body()).contains("\"peerURLs\":[]");
+        } finally {
+            teams.call("DELETE", "/auth/v1/anonymous/http", "");
+        }
+    }
+
+    @Test
     void a_token_expires() {
         Answer created = asRoot("POST", "/auth/v1/tokens", "{'name':'brief','role':'root','ttl':'1s'}");
         String[] token = Teams.bearer(created.json().get("token").asText());

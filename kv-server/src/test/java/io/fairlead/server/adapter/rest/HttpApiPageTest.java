@@ -29,7 +29,7 @@ class HttpApiPageTest {
 
             <!-- Generated from openapi.yaml by HttpApiPageTest. Do not edit this page. -->
 
-            This page lists every endpoint under `/registry/v1`, `/config/v1` and `/cluster/v1`.
+            This page lists every endpoint under `/registry/v1`, `/config/v1`, `/cluster/v1` and `/auth/v1`.
             """;
 
     private final StringBuilder page = new StringBuilder(INTRODUCTION);
