@@ -97,6 +97,7 @@ nav:
       - Security model: security/model.md
       - TLS and mTLS: security/tls.md
       - Authentication and authorization (RBAC): security/authentication.md
+      - Teams, grants and API tokens: security/teams.md
       - Rate limits and quotas: security/rate-limits.md
       - Audit log: security/audit-log.md
       - Browsers, CORS and DNS rebinding: security/browsers.md

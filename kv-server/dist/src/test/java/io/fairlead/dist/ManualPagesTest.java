@@ -51,6 +51,7 @@ class ManualPagesTest {
             "docs/reference/kvctl.md",
             "docs/security/authentication.md",
             "docs/security/rate-limits.md",
+            "docs/security/teams.md",
             "docs/security/tls.md");
 
     /** Pages whose commands are not. */

@@ -66,6 +66,37 @@ class OperatingManualTest {
                 .contains("etcdserver: limit exceeded: 1 keys below /orders/");
     }
 
+    @Test
+    void teams_page_separates_two_teams_and_opens_discovery() throws Exception {
+        ManualShell.assumeInstalled("curl");
+        String clients = freePortPrefix("");
+        String peers = freePortPrefix(clients);
+        String script = commands("security/teams.md")
+                .replaceAll("\\b1237(?=1\\b)", clients)
+                .replaceAll("\\b1238(?=1\\b)", peers);
+
+        String printed = new ManualShell(
+                        directory, Map.of("kv-server", Main.class.getName(), "kvctl", Kvctl.class.getName()))
+                .type(script);
+
+        assertThat(script).doesNotContain("@sys/");
+        assertThat(printed.substring(printed.indexOf("Role orders created")))
+                .doesNotContain("Error:")
+                .containsSubsequence(
+                        "write, service, orders-*",
+                        "Authentication Enabled",
+                        "\"host\":\"10.1.0.7\"",
+                        "\"version\":",
+                        "\"services\":[{",
+                        "orders-api",
+                        "permission denied",
+                        "permission denied",
+                        "Token orders-consul revoked",
+                        "Role legacy may read service *",
+                        "\"host\":\"10.1.0.7\"",
+                        "eureka, legacy\ndns, legacy\n");
+    }
+
     /** Returns a port prefix, like 1237 on the pages, that gives a free port when a member's number is appended. */
     private static String freePortPrefix(String other) {
         while (true) {
