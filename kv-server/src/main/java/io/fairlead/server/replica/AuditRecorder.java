@@ -75,6 +75,11 @@ final class AuditRecorder {
             }
 
             @Override
+            public boolean mayReadAny(KeyRange range) {
+                return rights.mayReadAny(range);
+            }
+
+            @Override
             public Place place(KeyRange range) {
                 Place place = rights.place(range);
                 if (!place.refusal().isEmpty()) {

@@ -17,6 +17,7 @@ import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.limits.MemoryBudget;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,8 +215,8 @@ final class Authorizer {
     }
 
     /** The caller's watch permissions. The caller is authenticated once, so its watches outlive its token. */
-    WatchRights watchRights(Caller caller) {
-        return caller == Caller.SERVER ? WatchRights.ALL : new CallerWatchRights(ownerOf(caller));
+    WatchRights watchRights(Caller caller, Function<KeyRange, Need> need) {
+        return caller == Caller.SERVER ? WatchRights.ALL : new CallerWatchRights(ownerOf(caller), need);
     }
 
     private static ByteString passwordOf(String name, Accounts accounts) {
@@ -225,10 +226,12 @@ final class Authorizer {
 
     private final class CallerWatchRights implements WatchRights {
         private final Caller caller;
+        private final Function<KeyRange, Need> need;
         private final MemoryBudget.Account account = memory.open(MemoryBudget.Use.SUBSCRIPTIONS);
         private final @Nullable User apiToken;
 
-        CallerWatchRights(Caller caller) {
+        CallerWatchRights(Caller caller, Function<KeyRange, Need> need) {
+            this.need = need;
             this.caller = caller;
             this.apiToken = ApiTokens.find(caller.token(), store.accounts());
         }
@@ -249,6 +252,11 @@ final class Authorizer {
             return state.getRevision() << 2
                     | (apiToken != null && hasExpired(apiToken) ? 2 : 0)
                     | (state.getEnabled() ? 1 : 0);
+        }
+
+        @Override
+        public boolean mayReadAny(KeyRange range) {
+            return rights(caller).mayReadAny(range);
         }
 
         @Override
@@ -277,7 +285,7 @@ final class Authorizer {
                 return Optional.empty();
             }
             try {
-                return store.refusal(authenticate(caller, accounts), Need.reading(range));
+                return store.refusal(authenticate(caller, accounts), need.apply(range));
             } catch (AuthException e) {
                 return Optional.of(e.reason());
             }

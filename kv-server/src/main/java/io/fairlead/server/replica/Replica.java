@@ -584,9 +584,19 @@ public final class Replica implements AutoCloseable {
 
     /** Opens a watch stream, which receives changes as this member applies them, for keys that the caller may read. */
     public WatchStream watch(Caller caller, WatchListener listener) {
+        return watch(caller, Need::reading, listener);
+    }
+
+    /**
+     * Opens a watch stream with another requirement for its ranges, such as {@link Need#listing}. The listener then
+     * receives all changes in a range, and must filter them by the {@link #rights} of the caller's owner.
+     */
+    @Internal
+    public WatchStream watch(Caller caller, Function<KeyRange, Need> need, WatchListener listener) {
         return caller == Caller.SERVER
                 ? watches.openOwn(listener)
-                : watches.open(listener, auditRecorder.auditedWatchRights(caller, authorizer.watchRights(caller)));
+                : watches.open(
+                        listener, auditRecorder.auditedWatchRights(caller, authorizer.watchRights(caller, need)));
     }
 
     /**

@@ -199,7 +199,7 @@ final class WatchLoop {
             if (found.size() < most && group.range().meets(range)) {
                 group.forEach(watcher -> {
                     WatchRights rights = watcher.stream.rights();
-                    if (found.size() < most && !rights.address().isEmpty()) {
+                    if (found.size() < most && !rights.address().isEmpty() && rights.mayReadAny(range)) {
                         found.add(new WatcherStatus(group.range(), told(watcher), rights.user(), rights.address()));
                     }
                 });

@@ -40,6 +40,11 @@ public interface WatchRights {
     /** Checks the permission to watch a range. Returns the error, or empty if access is allowed. */
     Optional<KvError> refusal(KeyRange range);
 
+    /** Returns whether the client receives changes in a range that one of its watchers overlaps, for display. */
+    default boolean mayReadAny(KeyRange range) {
+        return true;
+    }
+
     /** Reserves a slot for one more watcher under the watcher limits. Called for a range that the client may watch. */
     default Place place(KeyRange range) {
         return Place.FREE;

@@ -1,9 +1,9 @@
 package io.fairlead.server.service.configcenter;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
@@ -26,6 +26,9 @@ import java.util.function.Supplier;
 /**
  * Stores configuration documents with their version history. Each change is one compare-and-swap transaction: if two
  * clients edit the same version, one gets a conflict.
+ *
+ * <p><b>Permissions:</b> lists and watches of a namespace or group leave out the documents that the caller may not
+ * read. A request for such a document by name is refused, whether or not it exists.
  *
  * <p><b>Failure:</b> an invalid request fails its stage with a {@link ConfigException}; other failures are those of
  * {@link Replica}.
@@ -186,10 +189,11 @@ public final class ConfigCenter {
                 return CompletableFuture.completedFuture(now);
             }
             caller.reserveForWait(WATCH_BYTES + conditionBytes);
+            Caller owner = replica.ownerOf(caller); // The login token may expire during the wait.
             return LongPoll.start(caller, timeout)
-                    .awaitChange(matchesAfter(caller, id, now.revision(), condition))
-                    .thenCompose(match ->
-                            match.map(CompletableFuture::completedStage).orElseGet(() -> read(caller, id)));
+                    .awaitChange(matchesAfter(owner, id, now.revision(), condition))
+                    .thenCompose(match -> match.map(CompletableFuture::completedStage)
+                            .orElseGet(() -> read(caller.hasGivenUp() ? caller : owner, id)));
         });
     }
 
@@ -218,24 +222,23 @@ public final class ConfigCenter {
 
     private PagedScan<DocumentSnapshot> scan(
             Caller caller, DocumentScope scope, long asOf, Function<KeyValue, Optional<DocumentSnapshot>> decoder) {
-        RangeRequest range = ConfigKeys.prefixRange(ConfigKeys.documentsPrefix(scope.namespace(), scope.group()))
-                .setRevision(asOf)
-                .build();
-        return new PagedScan<>(replica, caller, range, decoder);
+        return new PagedScan<>(replica, caller, scope.range(), scope::need, asOf, decoder);
     }
 
-    /** The names of all namespaces that have documents, or had some. */
+    /** The names of the namespaces in which the caller may read a document or its history. */
     public CompletionStage<List<String>> namespaces(Caller caller) {
         return documents.namespaces(caller);
     }
 
     /** Returns a document's versions, newest first, without content. The history outlives a deleted document. */
     public CompletionStage<List<DocumentVersion>> history(Caller caller, DocumentId id) {
-        RangeRequest all = ConfigKeys.prefixRange(ConfigKeys.historyPrefix(id)).build();
+        KeyRange all = KeyRange.ofPrefix(ConfigKeys.historyPrefix(id).toByteArray());
         return new PagedScan<>(
                         replica,
                         caller,
                         all,
+                        Need::reading,
+                        0,
                         entry -> DocumentCodec.readVersion(id, entry).map(DocumentVersion::withoutContent))
                 .collect(DocumentVersion::heapBytes)
                 .thenApply(versions -> versions.items().stream()
@@ -246,13 +249,13 @@ public final class ConfigCenter {
 
     /** Returns one version with its content. */
     public CompletionStage<DocumentVersion> version(Caller caller, DocumentId id, long number) {
-        RangeRequest one = RangeRequest.newBuilder()
-                .setKey(ConfigKeys.versionKey(id, number))
-                .build();
+        KeyRange one = KeyRange.of(ConfigKeys.versionKey(id, number).toByteArray());
         return new PagedScan<>(
                         replica,
                         caller,
                         one,
+                        Need::reading,
+                        0,
                         entry -> DocumentCodec.readVersion(id, entry).or(() -> {
                             throw ConfigException.notFound("the stored record of version " + number + " of " + id.name()
                                     + " is malformed, probably because its key was written directly");
@@ -294,14 +297,15 @@ public final class ConfigCenter {
                 .number();
     }
 
-    /** Returns the current revision. Requires read permission on all of {@code scope}. */
+    /** Returns the current revision. Fails unless the caller may list or watch {@code scope}. */
     public CompletionStage<Long> revision(Caller caller, DocumentScope scope) {
         return replica.read(
-                caller, Need.reading(scope.range()), Freshness.LINEARIZABLE, Length.SHORT, KvStore::currentRevision);
+                caller, scope.need(scope.range()), Freshness.LINEARIZABLE, Length.SHORT, KvStore::currentRevision);
     }
 
     /**
-     * Reports all changes after a revision, until the caller cancels or disconnects.
+     * Reports all changes after a revision that the caller may read, until it cancels, disconnects or loses its last
+     * permission in the scope. The watch counts toward the caller's limits.
      *
      * @return the stream, which must be resumed when the listener becomes ready again
      */

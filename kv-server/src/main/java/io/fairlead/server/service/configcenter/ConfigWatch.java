@@ -1,6 +1,8 @@
 package io.fairlead.server.service.configcenter;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchListener;
@@ -14,11 +16,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts store watch events to document changes for a {@link ConfigListener}.
+ * Converts store watch events to document changes for a {@link ConfigListener}, and leaves out those that the
+ * caller may not read at the time.
  *
  * <p><b>Threads:</b> callbacks run on the watch thread.
  */
 final class ConfigWatch implements WatchListener {
+    private final Replica replica;
+    private final Caller owner;
     private final DocumentCache cache;
     private final DocumentScope scope;
     private final ConfigListener listener;
@@ -33,11 +38,16 @@ final class ConfigWatch implements WatchListener {
             DocumentScope scope,
             long afterRevision,
             ConfigListener listener) {
+        this.replica = replica;
+        this.owner = replica.ownerOf(caller);
         this.cache = cache;
         this.scope = scope;
         this.listener = listener;
         this.afterRevision = afterRevision;
-        this.stream = replica.watch(caller, this);
+        // The loss of the last permission ends the watch, so that the client does not mistake it for a lack of changes.
+        boolean mayReadAny = !scope.isDocument() && replica.rights(owner).mayReadAny(scope.range());
+        this.stream = replica.watch(
+                owner, mayReadAny ? range -> (rights, attached) -> rights.mayReadAny(range) : scope::need, this);
     }
 
     /** Reports all changes after a revision, until the stream is closed or the caller cancels. */
@@ -66,7 +76,10 @@ final class ConfigWatch implements WatchListener {
 
     @Override
     public void changed(long watchId, WatchEvents events) {
+        Rights rights = scope.isDocument() ? Rights.ALL : replica.rights(owner); // The stream checks a single document.
         List<DocumentSnapshot> changes = events.events().stream()
+                .filter(event -> rights.isRoot()
+                        || rights.mayRead(KeyRange.of(event.getKv().getKey().toByteArray())))
                 .flatMap(event -> decode(event.getKv()).stream())
                 .toList();
         if (!changes.isEmpty()) {

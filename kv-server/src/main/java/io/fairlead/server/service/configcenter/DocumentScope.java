@@ -1,6 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,10 +28,20 @@ public record DocumentScope(String namespace, Optional<String> group, Optional<S
         return ConfigKeys.documentsAndHistories(names, isPrefix);
     }
 
+    /** Whether this is one document, and not a list. */
+    boolean isDocument() {
+        return group.isPresent() && name.isPresent();
+    }
+
+    /** The requirement for reading the {@link #range}: a list is filtered, and a single document is refused. */
+    Need need(KeyRange range) {
+        return isDocument() ? Need.reading(range) : Need.listing(range);
+    }
+
     /** {@return the key range of these documents, for watches and permission checks} */
     public KeyRange range() {
-        return group.isPresent() && name.isPresent()
-                ? KeyRange.of(ConfigKeys.documentKey(new DocumentId(namespace, group.get(), name.get()))
+        return isDocument()
+                ? KeyRange.of(ConfigKeys.documentKey(new DocumentId(namespace, group.orElseThrow(), name.orElseThrow()))
                         .toByteArray())
                 : KeyRange.ofPrefix(ConfigKeys.documentsPrefix(namespace, group).toByteArray());
     }

@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.RestoredRevisions;
@@ -20,9 +21,13 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -212,49 +217,54 @@ final class DocumentStore {
                 : cache.decode(id, found.get(0), revision);
     }
 
-    /** Lists all namespaces, reading only the first key of each. */
+    /** Lists the namespaces in which the caller may read a key, reading only the first of each. */
     CompletionStage<List<String>> namespaces(Caller caller) {
-        RangeRequest.Builder all = ConfigKeys.prefixRange(ConfigKeys.ROOT);
-        Need need = Need.of(all.build());
-        List<String> names = new ArrayList<>();
+        KeyRange all = KeyRange.ofPrefix(ConfigKeys.ROOT.toByteArray());
+        Set<String> names = new LinkedHashSet<>();
         MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
-        return scanNamespaces(caller, need, all.setKeysOnly(true).setLimit(1), name -> {
+        return replica.read(
+                        caller,
+                        Need.listing(all),
+                        Freshness.LINEARIZABLE,
+                        Length.SHORT,
+                        store -> new ArrayDeque<>(replica.rights(caller).readable(all)))
+                .thenCompose(readable -> scanNamespaces(caller, readable, name -> {
                     replica.memory().checkResponseSize(account.bytes());
-                    account.reserve(64 + 2L * name.length());
-                    names.add(name);
-                })
+                    if (names.add(name)) {
+                        account.reserve(128 + 2L * name.length());
+                    }
+                }))
                 .whenComplete((done, failure) -> account.close())
-                .thenApply(done -> names);
+                .thenApply(done -> List.copyOf(names));
     }
 
     private CompletionStage<Boolean> scanNamespaces(
-            Caller caller, Need need, RangeRequest.Builder remaining, Consumer<String> visitor) {
+            Caller caller, Deque<KeyRange> remaining, Consumer<String> visitor) {
         return replica.read(
                         caller,
-                        need,
-                        Freshness.LINEARIZABLE,
+                        Need.NOTHING,
+                        Freshness.LOCAL,
                         Length.LONG,
                         store -> readNamespaces(store, remaining, visitor))
-                .thenCompose(isDone -> isDone
-                        ? CompletableFuture.completedFuture(true)
-                        : scanNamespaces(caller, Need.NOTHING, remaining, visitor));
+                .thenCompose(isDone ->
+                        isDone ? CompletableFuture.completedFuture(true) : scanNamespaces(caller, remaining, visitor));
     }
 
     /** Visits some namespaces, advances {@code remaining}, and returns whether they were the last. */
-    private static boolean readNamespaces(KvStore store, RangeRequest.Builder remaining, Consumer<String> visitor) {
-        for (int i = 0; i < NAMESPACES_PER_READ; i++) {
-            List<KeyValue> found = PagedScan.entries(store, remaining);
-            if (found.isEmpty()) {
-                return true;
-            }
-            KeyValue first = found.get(0);
-            Optional<ByteString> prefix = ConfigKeys.parseNamespacePrefix(first.getKey());
-            prefix.flatMap(ConfigKeys::parseNamespace)
-                    .ifPresentOrElse(
-                            visitor,
-                            () -> DocumentCodec.report("document", first, "the key does not name a namespace"));
-            remaining.setKey(prefix.map(ConfigKeys::prefixEnd).orElseGet(() -> ConfigKeys.successor(first.getKey())));
+    private static boolean readNamespaces(KvStore store, Deque<KeyRange> remaining, Consumer<String> visitor) {
+        for (int i = 0; i < NAMESPACES_PER_READ && !remaining.isEmpty(); i++) {
+            KeyRange range = remaining.remove();
+            PagedScan.firstKey(store, range, 0).ifPresent(first -> {
+                Optional<ByteString> prefix = ConfigKeys.parseNamespacePrefix(first.getKey());
+                prefix.flatMap(ConfigKeys::parseNamespace)
+                        .ifPresentOrElse(
+                                visitor,
+                                () -> DocumentCodec.report("document", first, "the key does not name a namespace"));
+                ByteString next =
+                        prefix.map(ConfigKeys::prefixEnd).orElseGet(() -> ConfigKeys.successor(first.getKey()));
+                remaining.addFirst(KeyRange.between(next.toByteArray(), range.to()));
+            });
         }
-        return false;
+        return remaining.isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.fairlead.server.service.configcenter;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmType;
@@ -119,7 +120,9 @@ final class HistoryTrimmer {
         return new PagedScan<>(
                 replica,
                 Caller.SERVER,
-                ConfigKeys.prefixRange(prefix).build(),
+                KeyRange.ofPrefix(prefix.toByteArray()),
+                Need::reading,
+                0,
                 entry -> ConfigKeys.parseHistoryPrefix(entry.getKey())
                         .map(history -> new Entry(entry.getKey(), entry.getSerializedSize())));
     }

@@ -1,5 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.KeyValue;
@@ -12,7 +14,9 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,17 +27,24 @@ import java.util.function.ToLongFunction;
 
 /**
  * Reads a range of keys at one revision, a page at a time. Each page is a read of its own, so a long scan neither holds
- * the range in memory nor keeps other clients from the store's readers.
+ * the range in memory nor keeps other clients from the store's readers. Only the parts of the range that the caller may
+ * read are scanned.
  *
  * <p><b>Threads:</b> any; one page at a time.
  */
 public final class PagedScan<T> {
     private static final int PAGE_BYTES = 128 << 10;
 
+    /** The ranges that one page looks into before it lets other reads run. */
+    private static final int RANGES_PER_PAGE = 500;
+
     private final Replica replica;
     private final Caller caller;
     private final Function<KeyValue, Optional<T>> decoder;
-    private final RangeRequest.Builder remaining;
+    private final KeyRange range;
+    private final Need need;
+    private final Deque<KeyRange> remaining = new ArrayDeque<>();
+    private long revision;
     private boolean isAuthorized;
 
     /**
@@ -45,19 +56,33 @@ public final class PagedScan<T> {
      */
     public record Page<T>(List<T> items, long revision, boolean isLast) {}
 
-    /** Scans at the revision of {@code range}, or else the current one. {@code decoder} returns nothing to skip an entry. */
-    PagedScan(Replica replica, Caller caller, RangeRequest range, Function<KeyValue, Optional<T>> decoder) {
+    /**
+     * Prepares a scan.
+     *
+     * @param need {@link Need#listing} for a list, or {@link Need#reading} for the keys of one object
+     * @param revision 0 for the current one
+     * @param decoder returns nothing to skip an entry
+     */
+    PagedScan(
+            Replica replica,
+            Caller caller,
+            KeyRange range,
+            Function<KeyRange, Need> need,
+            long revision,
+            Function<KeyValue, Optional<T>> decoder) {
         this.replica = replica;
         this.caller = caller;
+        this.range = range;
+        this.need = need.apply(range);
+        this.revision = revision;
         this.decoder = decoder;
-        this.remaining = range.toBuilder();
     }
 
-    /** Reads the next page. The first is linearizable and checks the permission for the whole range. */
+    /** Reads the next page. The first is linearizable, and applies the caller's permissions to the whole scan. */
     public CompletionStage<Page<T>> next() {
         return isAuthorized
                 ? replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::read)
-                : replica.read(caller, Need.of(remaining.build()), Freshness.LINEARIZABLE, Length.LONG, this::read);
+                : replica.read(caller, need, Freshness.LINEARIZABLE, Length.LONG, this::read);
     }
 
     /** Passes all remaining items to a visitor, and returns the revision. */
@@ -78,27 +103,56 @@ public final class PagedScan<T> {
                     account.reserve(bytes);
                     items.add(item);
                 })
-                .whenComplete((revision, failure) -> account.close())
-                .thenApply(revision -> new Page<>(items, revision, true));
+                .whenComplete((scanned, failure) -> account.close())
+                .thenApply(scanned -> new Page<>(items, scanned, true));
     }
 
     private Page<T> read(KvStore store) {
-        isAuthorized = true;
-        if (remaining.getRevision() == 0) {
-            remaining.setRevision(Math.max(1, store.currentRevision()));
+        if (!isAuthorized) {
+            isAuthorized = true;
+            remaining.addAll(replica.rights(caller).readable(range));
+            revision = revision > 0 ? revision : Math.max(1, store.currentRevision());
         }
-        List<KeyValue> entries = entries(store, remaining);
-        boolean isLast = entries.isEmpty() || remaining.getRangeEnd().isEmpty();
-        if (!isLast) {
-            remaining.setKey(
-                    ConfigKeys.successor(entries.get(entries.size() - 1).getKey()));
-            isLast = entries(store, remaining.clone().setKeysOnly(true).setLimit(1))
-                    .isEmpty();
+        List<T> items = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < RANGES_PER_PAGE && bytes < PAGE_BYTES && !remaining.isEmpty(); i++) {
+            KeyRange part = remaining.remove();
+            List<KeyValue> entries = entries(store, request(part).setRevision(revision));
+            for (KeyValue entry : entries) {
+                bytes += entry.getSerializedSize();
+                decoder.apply(entry).ifPresent(items::add);
+            }
+            if (!entries.isEmpty()) {
+                KeyRange rest =
+                        part.behind(entries.get(entries.size() - 1).getKey().toByteArray());
+                if (firstKey(store, rest, revision).isPresent()) {
+                    remaining.addFirst(rest);
+                    break; // The page is full.
+                }
+            }
         }
-        return new Page<>(
-                entries.stream().flatMap(entry -> decoder.apply(entry).stream()).toList(),
-                remaining.getRevision(),
-                isLast);
+        return new Page<>(items, revision, remaining.isEmpty());
+    }
+
+    /** Returns the first entry of a range, without its value. Call only on a thread that allows long reads. */
+    static Optional<KeyValue> firstKey(KvStore store, KeyRange range, long revision) {
+        return range.isEmpty()
+                ? Optional.empty()
+                : entries(
+                                store,
+                                request(range)
+                                        .setRevision(revision)
+                                        .setKeysOnly(true)
+                                        .setLimit(1))
+                        .stream()
+                        .findFirst();
+    }
+
+    private static RangeRequest.Builder request(KeyRange range) {
+        byte[] to = range.to();
+        return RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(range.from()))
+                .setRangeEnd(ByteString.copyFrom(to == null ? new byte[1] : to));
     }
 
     /** Reads the first entries of a range. Call only on a thread that allows long reads. */

@@ -118,11 +118,10 @@ class ConfigRightsTest {
                 .isEqualTo(403);
         assertThat(as("application", "GET", ORDERS + "?namespace=test", "").status())
                 .isEqualTo(403);
-        assertThat(as("application", "GET", "/config/v1/events?namespace=test", "")
+        assertThat(as("application", "GET", ORDERS + "/events?namespace=test", "")
                         .status())
                 .isEqualTo(403);
         assertThat(as("editor", "PUT", ORDERS, "a: 2\n").status()).isEqualTo(403);
-        assertThat(as("editor", "GET", "/config/v1/namespaces", "").status()).isEqualTo(403);
         assertThat(as("root", "GET", "/config/v1/namespaces", "").status()).isEqualTo(200);
     }
 
