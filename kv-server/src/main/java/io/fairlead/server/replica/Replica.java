@@ -657,8 +657,13 @@ public final class Replica implements AutoCloseable {
 
     /** Renews a lease. Returns its new TTL in seconds; 0 if the lease does not exist. */
     public CompletionStage<Long> renew(Caller caller, long lease) {
-        return runAuthorized(
-                caller, Need.ofLease(lease), Freshness.LOCAL, () -> translateLeaseFailure(leases.renew(lease)));
+        return renew(caller, Need.ofLease(lease), lease);
+    }
+
+    /** Renews the lease of a record, whose permission also covers the companion keys that share the lease. */
+    @Internal
+    public CompletionStage<Long> renew(Caller caller, Need need, long lease) {
+        return runAuthorized(caller, need, Freshness.LOCAL, () -> translateLeaseFailure(leases.renew(lease)));
     }
 
     /** On the leader, makes a write if a lease has not been renewed for some time; see {@link LeaseKeeper#ifIdle}. */

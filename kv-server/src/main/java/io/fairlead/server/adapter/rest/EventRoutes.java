@@ -73,6 +73,11 @@ final class EventRoutes {
                 .orElseGet(() -> InstanceKey.ofNamespace(namespace));
     }
 
+    /** A request for one service needs the permission on it. The result of any other request is filtered. */
+    private static boolean namesService(WebRequest request) {
+        return request.query().find("service").isPresent();
+    }
+
     /** Lists past events, or streams events if the client accepts {@code text/event-stream}. */
     private CompletionStage<WebResponse> events(WebRequest request) {
         KeyRange range = rangeOf(request);
@@ -115,7 +120,10 @@ final class EventRoutes {
 
     private CompletionStage<WebResponse> list(WebRequest request, KeyRange range, long from, boolean isTruncated) {
         int limit = (int) request.query().number("limit", 100, 1, RegistryLimits.HISTORY_EVENTS.max());
-        return registry.events(request.caller(), range, from, limit).thenCompose(events -> {
+        CompletionStage<List<RegistryEvent>> found = namesService(request)
+                ? registry.events(request.caller(), range, from, limit)
+                : registry.listEvents(request.caller(), range, from, limit);
+        return found.thenCompose(events -> {
             ObjectNode response = RegistryJson.object();
             if (isTruncated) {
                 response.put("compactedRevision", from);
@@ -131,7 +139,9 @@ final class EventRoutes {
 
     private WebResponse stream(WebRequest request, KeyRange range, long from) {
         return WebResponse.events(sink -> {
-            RegistryEventStream eventStream = registry.watch(request.caller(), range, from, new SseWriter(sink));
+            RegistryEventStream eventStream = namesService(request)
+                    ? registry.watch(request.caller(), range, from, new SseWriter(sink))
+                    : registry.watchReadable(request.caller(), range, from, new SseWriter(sink));
             sink.whenReady(eventStream::resume);
             request.caller().whenGivenUp(eventStream::close);
         });
@@ -182,7 +192,7 @@ final class EventRoutes {
         CompletionStage<RegistrySnapshot> before =
                 pastSnapshot(request, range, "from").thenApply(loaded -> charged(loaded, account));
         CompletionStage<RegistrySnapshot> after =
-                isToPresent ? pointInTime.snapshot(request, range) : pastSnapshot(request, range, "to");
+                isToPresent ? pointInTime.list(request, range) : pastSnapshot(request, range, "to");
         if (!isToPresent || PointInTimeParser.isPast(request)) {
             after = after.thenApply(loaded -> charged(loaded, account));
         }
@@ -199,7 +209,9 @@ final class EventRoutes {
     private CompletionStage<RegistrySnapshot> pastSnapshot(WebRequest request, KeyRange range, String parameter) {
         return pointInTime
                 .revision(request, parameter)
-                .thenCompose(revision -> registry.snapshotAt(request.caller(), range, revision));
+                .thenCompose(revision -> namesService(request)
+                        ? registry.snapshotAt(request.caller(), range, revision)
+                        : registry.listAt(request.caller(), range, revision));
     }
 
     private static RegistrySnapshot charged(RegistrySnapshot snapshot, MemoryBudget.Account account) {

@@ -34,10 +34,18 @@ final class PointInTimeParser {
         Optional<CompletionStage<Long>> pointInTime = revision(request, "revision", "at", "ago");
         return pointInTime.isPresent()
                 ? pointInTime.get().thenCompose(revision -> registry.snapshotAt(request.caller(), range, revision))
-                : registry.snapshot(
-                        request.caller(),
-                        range,
-                        request.query().isEnabled("consistent") ? Freshness.LINEARIZABLE : Freshness.LOCAL);
+                : registry.snapshot(request.caller(), range, freshness(request));
+    }
+
+    /** Like {@link #snapshot}, but with only the instances that the caller may read. */
+    CompletionStage<RegistrySnapshot> list(WebRequest request, KeyRange range) {
+        return revision(request, "revision", "at", "ago")
+                .map(past -> past.thenCompose(revision -> registry.listAt(request.caller(), range, revision)))
+                .orElseGet(() -> registry.list(request.caller(), range, freshness(request)));
+    }
+
+    private static Freshness freshness(WebRequest request) {
+        return request.query().isEnabled("consistent") ? Freshness.LINEARIZABLE : Freshness.LOCAL;
     }
 
     /** Whether {@link #snapshot} loads a snapshot for this request alone. */

@@ -8,6 +8,7 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
@@ -25,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -146,23 +148,20 @@ public final class RegistryRoutes {
     private CompletionStage<WebResponse> list(WebRequest request) {
         String namespace = namespaceOf(request);
         String search = request.query().find("q").orElse("").toLowerCase(Locale.ROOT);
-        return pointInTime
-                .snapshot(request, InstanceKey.ofNamespace(namespace))
-                .thenCompose(snapshot -> respond(
-                        request,
-                        snapshot,
-                        List.of(namespace, search),
-                        snapshot.size(),
-                        new JsonLists(head(snapshot))
-                                .add(
-                                        "services",
-                                        snapshot::services,
-                                        service -> service.key().namespace().equals(namespace)
-                                                        && service.key()
-                                                                .service()
-                                                                .contains(search)
-                                                ? summary(service)
-                                                : null)));
+        return pointInTime.list(request, InstanceKey.ofNamespace(namespace)).thenCompose(snapshot -> {
+            JsonLists json = new JsonLists(head(snapshot))
+                    .add(
+                            "services",
+                            snapshot::services,
+                            service -> service.key().namespace().equals(namespace)
+                                            && service.key().service().contains(search)
+                                    ? summary(service)
+                                    : null);
+            // A filtered list is not shared, and even counting its services may be too slow for an event loop.
+            return snapshot.filteredBy() == null
+                    ? respond(request, snapshot, List.of(namespace, search), snapshot.size(), json)
+                    : CompletableFuture.supplyAsync(json::toResponse, WorkerPools.RENDER);
+        });
     }
 
     private static ObjectNode head(RegistrySnapshot snapshot) {
@@ -193,19 +192,15 @@ public final class RegistryRoutes {
         ServiceKey key = serviceOf(request);
         String name = request.parameter("service");
         boolean onlyAvailable = request.query().isEnabled("available");
-        return pointInTime
-                .snapshot(request, InstanceKey.ofService(key.namespace(), key.group(), key.service()))
-                .thenCompose(snapshot -> {
-                    Collection<RegisteredInstance> instances = snapshot.instances(key);
-                    JsonLists json = new JsonLists(head(snapshot).put("service", name))
-                            .add(
-                                    "instances",
-                                    () -> instances,
-                                    one -> !onlyAvailable || one.instance().isAvailable()
-                                            ? RegistryJson.of(one)
-                                            : null);
-                    return respond(request, snapshot, List.of(key, name, onlyAvailable), instances.size(), json);
-                });
+        return pointInTime.snapshot(request, key.range()).thenCompose(snapshot -> {
+            Collection<RegisteredInstance> instances = snapshot.instances(key);
+            JsonLists json = new JsonLists(head(snapshot).put("service", name))
+                    .add(
+                            "instances",
+                            () -> instances,
+                            one -> !onlyAvailable || one.instance().isAvailable() ? RegistryJson.of(one) : null);
+            return respond(request, snapshot, List.of(key, name, onlyAvailable), instances.size(), json);
+        });
     }
 
     private CompletionStage<WebResponse> resolve(WebRequest request) {
@@ -215,7 +210,7 @@ public final class RegistryRoutes {
         String zone = request.query().find("zone").orElse("");
         String source = request.query().find("source").orElse(request.caller().address());
         int count = (int) request.query().number("count", 1, 1, RegistryLimits.RESOLVED_INSTANCES.max());
-        return read(request, InstanceKey.ofService(key.namespace(), key.group(), key.service()), snapshot -> {
+        return read(request, key.range(), snapshot -> {
             Service service = snapshot.find(key);
             if (service == null) {
                 throw new WebException(404, "service not found: '" + key.service() + "'");
@@ -235,7 +230,7 @@ public final class RegistryRoutes {
 
     private CompletionStage<WebResponse> instance(WebRequest request) {
         InstanceKey key = keyOf(request);
-        return read(request, KeyRange.of(key.storeKeyBytes()), snapshot -> instanceOrNotFound(snapshot.find(key), key));
+        return read(request, key.range(), snapshot -> instanceOrNotFound(snapshot.find(key), key));
     }
 
     private static WebResponse instanceOrNotFound(@Nullable RegisteredInstance instance, InstanceKey key) {

@@ -1,10 +1,13 @@
 package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.PutRequest;
@@ -34,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> any.
  */
 final class ConnectionCountStore implements WatchListener {
-    private static final String KEY_PREFIX = "@sys/registry/loads/";
+    static final String KEY_PREFIX = "@sys/registry/loads/";
     private static final KeyRange ALL = KeyRange.ofPrefix(KEY_PREFIX.getBytes(StandardCharsets.UTF_8));
 
     private static final int LOAD_BYTES = 96;
@@ -65,7 +68,7 @@ final class ConnectionCountStore implements WatchListener {
         return load == null ? 0 : load.connections;
     }
 
-    /** Stores a reported count, unless it is unchanged. */
+    /** Stores a reported count, unless it is unchanged. The permission on the instance's key covers it. */
     CompletionStage<Void> report(Caller caller, InstanceKey key, long lease, long connections) {
         if (connections(key) == connections) {
             return CompletableFuture.completedFuture(null);
@@ -75,7 +78,12 @@ final class ConnectionCountStore implements WatchListener {
                 .setValue(ByteString.copyFromUtf8(Long.toString(connections)))
                 .setLease(lease)
                 .build();
-        return replica.write(caller, KvCommand.Kind.PUT, request).thenAccept(result -> {
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().addPermissionKeys(key.storeKey());
+        write.getTxnBuilder().addSuccessBuilder().setRequestPut(request);
+        CompletionStage<KvResult> written = replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES
+                ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, write.build())
+                : replica.write(caller, KvCommand.Kind.PUT, request);
+        return written.thenAccept(result -> {
             // The heartbeat that carries the report has succeeded, and must not look as if it had failed.
             if (!result.exceededLimits().isEmpty()) {
                 return;

@@ -1,5 +1,6 @@
 package io.fairlead.server.service.registry;
 
+import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -31,10 +32,10 @@ final class HeartbeatBatcher {
     }
 
     /** Renews a lease. Returns whether it exists. */
-    CompletionStage<Boolean> renew(Caller caller, long lease) {
+    CompletionStage<Boolean> renew(Caller caller, Need need, long lease) {
         CompletableFuture<Boolean> renewed = new CompletableFuture<>();
         Runnable renewal = () -> {
-            var unused = replica.renew(caller, lease).whenComplete((seconds, failure) -> {
+            var unused = replica.renew(caller, need, lease).whenComplete((seconds, failure) -> {
                 if (failure == null) {
                     renewed.complete(seconds > 0);
                 } else {

@@ -72,6 +72,11 @@ public record InstanceKey(String namespace, String group, String service, String
         return storeKey().toByteArray();
     }
 
+    /** The range that has only the instance's key. */
+    public KeyRange range() {
+        return KeyRange.of(storeKeyBytes());
+    }
+
     /**
      * Parses a store key.
      *

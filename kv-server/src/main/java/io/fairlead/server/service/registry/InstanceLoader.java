@@ -3,6 +3,7 @@ package io.fairlead.server.service.registry;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.limits.MalformedRecords;
@@ -34,16 +35,17 @@ final class InstanceLoader {
     record LoadResult(@Nullable RegistrySnapshot snapshot, long heapBytes, long revision) {}
 
     /**
-     * Reads the instances of a range. This is a long read.
+     * Reads the instances of some ranges, which must be in order. This is a long read.
      *
      * @param known its instances are shared instead of being parsed again, where they are the same
      * @param fits is given the memory that is used in addition to {@code known}. Once it returns false, the instances
      *     are only measured.
      * @throws RefusedException if the revision is compacted or in the future
      */
-    static LoadResult load(KvStore store, KeyRange range, long revision, RegistrySnapshot known, LongPredicate fits) {
+    static LoadResult load(
+            KvStore store, List<KeyRange> ranges, long revision, RegistrySnapshot known, LongPredicate fits) {
         Load load = new Load(known, fits);
-        StoreOps.scan(store, range, revision, load::add);
+        ranges.forEach(range -> StoreOps.scan(store, range, revision, load::add));
         RegistrySnapshot.Builder builder = load.builder;
         if (builder == null) {
             return new LoadResult(null, load.heapBytes, revision);
@@ -125,15 +127,18 @@ final class InstanceLoader {
     }
 
     /**
-     * Reads the events of the instances in a range since a revision. This is a long read.
+     * Reads the events of the readable instances in a range since a revision. This is a long read.
      *
      * @param limit the maximum number of events; the newest are returned
      */
-    static List<RegistryEvent> readEvents(KvStore store, KeyRange range, long from, int limit) {
+    static List<RegistryEvent> readEvents(KvStore store, KeyRange range, Rights rights, long from, int limit) {
         ArrayDeque<Event> newest = new ArrayDeque<>();
         AtomicLong bytes = new AtomicLong();
         AtomicBoolean isCut = new AtomicBoolean();
         RefusedException.throwIfError(store.changes(range, from, true, event -> {
+            if (!isReadable(event, rights)) {
+                return;
+            }
             newest.add(event);
             bytes.addAndGet(sizeOf(event));
             while (bytes.get() > RegistryLimits.HISTORY_BYTES.max() && newest.size() > 1) {
@@ -153,6 +158,11 @@ final class InstanceLoader {
         }
         Collections.reverse(events);
         return events;
+    }
+
+    private static boolean isReadable(Event event, Rights rights) {
+        return rights.isRoot()
+                || rights.mayRead(KeyRange.of(event.getKv().getKey().toByteArray()));
     }
 
     private static long sizeOf(Event event) {

@@ -3,7 +3,6 @@ package io.fairlead.server.service.registry;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.FeatureLevel;
-import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -100,7 +99,7 @@ final class InstanceWriter {
             if (lease == 0 || lease != stored.lease() || kind == Kind.CHANGE) {
                 return put(caller, kind, fencingToken, stored, after, lease);
             }
-            return replica.renew(caller, lease)
+            return replica.renew(caller, Need.writing(key.range()), lease)
                     .thenCompose(seconds -> seconds > 0
                             ? put(caller, kind, fencingToken, stored, after, lease)
                             : read(caller, key).thenApply(expired -> Optional.empty()));
@@ -210,10 +209,12 @@ final class InstanceWriter {
 
     /** Reads both keys of an instance linearizably. The caller needs read and write permission. */
     CompletionStage<StoredInstance> read(Caller caller, InstanceKey key) {
-        KeyRange range = KeyRange.of(key.storeKeyBytes());
-        Need need = (rights, attached) -> rights.mayRead(range) && rights.mayWrite(range);
         return replica.read(
-                caller, need, Freshness.LINEARIZABLE, Length.SHORT, store -> StoredInstance.read(store, key));
+                caller,
+                Need.writing(key.range()),
+                Freshness.LINEARIZABLE,
+                Length.SHORT,
+                store -> StoredInstance.read(store, key));
     }
 
     private CompletionStage<UpdateResult> run(InstanceKey key, @Nullable FencingToken fencingToken, Attempt attempt) {

@@ -47,6 +47,7 @@ public final class Registry {
     private final ConnectionCountStore connectionCounts;
     private final LoadBalancer loadBalancer;
     private final Clock clock;
+    private final Worker worker;
     private final RegistryEventStream.LastBatch parsedEvents = new RegistryEventStream.LastBatch();
 
     /**
@@ -66,6 +67,7 @@ public final class Registry {
             SelfPreservation selfPreservation) {
         this.replica = replica;
         this.clock = clock;
+        this.worker = worker;
         this.cache = new RegistryCache(replica, clock, worker, selfPreservation);
         this.writer = new InstanceWriter(replica, minTtlSeconds, worker::execute);
         this.heartbeats = new HeartbeatBatcher(replica, worker);
@@ -91,22 +93,28 @@ public final class Registry {
      */
     public CompletionStage<@Nullable RegisteredInstance> register(
             Caller caller, InstanceKey key, Function<@Nullable Instance, @Nullable Instance> report) {
-        return writeAndAwait(() -> writer.put(
+        return writeAndAwait(
                 caller,
                 key,
-                Kind.REGISTRATION,
-                null,
-                stored -> mergeRegistration(caller, stored, report.apply(stored.instance()))));
+                () -> writer.put(
+                        caller,
+                        key,
+                        Kind.REGISTRATION,
+                        null,
+                        stored -> mergeRegistration(caller, stored, report.apply(stored.instance()))));
     }
 
     /** Registers an instance on the leader's own decision. Returns null if the token is stale. */
     public CompletionStage<@Nullable RegisteredInstance> register(FencingToken fencingToken, Instance instance) {
-        return writeAndAwait(() -> writer.put(
+        return writeAndAwait(
                 Caller.SERVER,
                 instance.key(),
-                Kind.REGISTRATION,
-                fencingToken,
-                stored -> mergeRegistration(Caller.SERVER, stored, instance)));
+                () -> writer.put(
+                        Caller.SERVER,
+                        instance.key(),
+                        Kind.REGISTRATION,
+                        fencingToken,
+                        stored -> mergeRegistration(Caller.SERVER, stored, instance)));
     }
 
     /** Checks that all of these registrations and removals would be accepted. */
@@ -152,19 +160,20 @@ public final class Registry {
      * @return whether the instance is known; if not, it has to register again
      */
     public CompletionStage<Boolean> renew(Caller caller, InstanceKey key) {
-        return snapshotForWrite()
-                .thenCompose(snapshot -> renewUnchanged(caller, snapshot.find(key)))
+        return snapshotForWrite(caller, key)
+                .thenCompose(snapshot -> renewUnchanged(caller, key, snapshot.find(key)))
                 .thenCompose(isDone -> isDone
                         ? CompletableFuture.completedFuture(true)
                         : renew(caller, key, "heartbeats resumed", UnaryOperator.identity()));
     }
 
     /** The fast path of a heartbeat, which only renews the lease. Returns false if the record must be read. */
-    private CompletionStage<Boolean> renewUnchanged(Caller caller, @Nullable RegisteredInstance known) {
+    private CompletionStage<Boolean> renewUnchanged(
+            Caller caller, InstanceKey key, @Nullable RegisteredInstance known) {
         if (known == null || known.lease() == 0 || known.instance().isHeartbeatOverdue()) {
             return CompletableFuture.completedFuture(false);
         }
-        CompletionStage<Boolean> renewed = heartbeats.renew(caller, known.lease());
+        CompletionStage<Boolean> renewed = heartbeats.renew(caller, Need.writing(key.range()), known.lease());
         if (known.instance().silence() == null) {
             return renewed;
         }
@@ -174,25 +183,27 @@ public final class Registry {
                 Need.NOTHING,
                 Freshness.LINEARIZABLE,
                 Length.SHORT,
-                store -> leaseExists
-                        && StoredInstance.revisionIn(store, known.instance().key()) == known.revision()));
+                store -> leaseExists && StoredInstance.revisionIn(store, key) == known.revision()));
     }
 
     /** Takes a heartbeat that also changes the instance. Returns whether the instance is known. */
     public CompletionStage<Boolean> renew(
             Caller caller, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(() -> writer.put(
+        return writeAndAwait(
                         caller,
                         key,
-                        Kind.HEARTBEAT,
-                        null,
-                        updateFunction(caller, reason, old -> change.apply(old.withTimedOut(false)))))
+                        () -> writer.put(
+                                caller,
+                                key,
+                                Kind.HEARTBEAT,
+                                null,
+                                updateFunction(caller, reason, old -> change.apply(old.withTimedOut(false)))))
                 .thenApply(Objects::nonNull);
     }
 
     /** Records an instance's connection count, for the least-connections policies. */
     public CompletionStage<Void> reportConnections(Caller caller, InstanceKey key, long connections) {
-        return snapshotForWrite().thenCompose(snapshot -> {
+        return snapshotForWrite(caller, key).thenCompose(snapshot -> {
             RegisteredInstance known = snapshot.find(key);
             return known == null
                     ? CompletableFuture.completedFuture(null)
@@ -221,14 +232,18 @@ public final class Registry {
      */
     public CompletionStage<@Nullable RegisteredInstance> change(
             Caller caller, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(() -> writer.put(caller, key, Kind.CHANGE, null, updateFunction(caller, reason, change)));
+        return writeAndAwait(
+                caller, key, () -> writer.put(caller, key, Kind.CHANGE, null, updateFunction(caller, reason, change)));
     }
 
     /** Changes an instance on the leader's own decision. Returns null if the token is stale. */
     public CompletionStage<@Nullable RegisteredInstance> change(
             FencingToken fencingToken, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(() -> writer.put(
-                Caller.SERVER, key, Kind.CHANGE, fencingToken, updateFunction(Caller.SERVER, reason, change)));
+        return writeAndAwait(
+                Caller.SERVER,
+                key,
+                () -> writer.put(
+                        Caller.SERVER, key, Kind.CHANGE, fencingToken, updateFunction(Caller.SERVER, reason, change)));
     }
 
     private Function<StoredInstance, @Nullable Instance> updateFunction(
@@ -297,17 +312,20 @@ public final class Registry {
             boolean retainsOverrides,
             String reason,
             Predicate<Instance> condition) {
-        return writeAndAwait(() -> writer.remove(
+        return writeAndAwait(
                         caller,
                         key,
-                        fencingToken,
-                        retainsOverrides,
-                        old -> condition.test(old)
-                                ? old.toBuilder()
-                                        .status(InstanceStatus.DOWN)
-                                        .change(change(caller, RegistryEvent.DEREGISTRATION_PREFIX + reason))
-                                        .build()
-                                : null))
+                        () -> writer.remove(
+                                caller,
+                                key,
+                                fencingToken,
+                                retainsOverrides,
+                                old -> condition.test(old)
+                                        ? old.toBuilder()
+                                                .status(InstanceStatus.DOWN)
+                                                .change(change(caller, RegistryEvent.DEREGISTRATION_PREFIX + reason))
+                                                .build()
+                                        : null))
                 .thenApply(Objects::nonNull);
     }
 
@@ -319,8 +337,8 @@ public final class Registry {
 
     /** Makes a write, and completes when {@link #snapshot} has it. */
     private CompletionStage<@Nullable RegisteredInstance> writeAndAwait(
-            Supplier<CompletionStage<InstanceWriter.UpdateResult>> write) {
-        return snapshotForWrite()
+            Caller caller, InstanceKey key, Supplier<CompletionStage<InstanceWriter.UpdateResult>> write) {
+        return snapshotForWrite(caller, key)
                 .thenCompose(any -> write.get())
                 .thenCompose(outcome -> awaitRevision(outcome.revision()).thenApply(any -> outcome.instance()));
     }
@@ -331,11 +349,17 @@ public final class Registry {
         return snapshot == null ? null : snapshot.find(key);
     }
 
+    /** Fails unless the caller may write an instance. Every write checks this first, so it reveals nothing. */
+    public CompletionStage<?> authorizeWrite(Caller caller, InstanceKey key) {
+        return replica.require(caller, Need.writing(key.range()));
+    }
+
     /** Writes are computed from the store, so heartbeats and removals work even if the instances do not fit the heap. */
-    private CompletionStage<RegistrySnapshot> snapshotForWrite() {
-        return cache.isDropped() && replica.isWhole()
-                ? CompletableFuture.completedFuture(RegistrySnapshot.EMPTY)
-                : localSnapshot();
+    private CompletionStage<RegistrySnapshot> snapshotForWrite(Caller caller, InstanceKey key) {
+        return authorizeWrite(caller, key)
+                .thenCompose(allowed -> cache.isDropped() && replica.isWhole()
+                        ? CompletableFuture.completedFuture(RegistrySnapshot.EMPTY)
+                        : localSnapshot());
     }
 
     /** This member's current snapshot. Fails while the member may be missing data. */
@@ -389,8 +413,19 @@ public final class Registry {
 
     /** Like {@link #snapshot}, but even a local read includes every change that this member's store has. */
     public CompletionStage<CurrentSnapshot> currentSnapshot(Caller caller, KeyRange range, Freshness freshness) {
+        return currentSnapshot(caller, Need.reading(range), freshness);
+    }
+
+    /** Like {@link #currentSnapshot}, but filtered like {@link #list}. */
+    public CompletionStage<CurrentSnapshot> currentList(Caller caller, KeyRange range, Freshness freshness) {
+        return currentSnapshot(caller, Need.listing(range), freshness)
+                .thenApply(now ->
+                        new CurrentSnapshot(now.snapshot.readableBy(replica.rights(caller), range), now.storeRevision));
+    }
+
+    private CompletionStage<CurrentSnapshot> currentSnapshot(Caller caller, Need need, Freshness freshness) {
         Freshness needed = replica.isWhole() ? freshness : Freshness.LINEARIZABLE;
-        return replica.read(caller, Need.reading(range), needed, Length.SHORT, store -> store.currentRevision())
+        return replica.read(caller, need, needed, Length.SHORT, store -> store.currentRevision())
                 .thenCompose(revision -> snapshotFor(caller)
                         .thenCompose(any -> cache.awaitRevision(revision))
                         .thenApply(snapshot -> new CurrentSnapshot(snapshot, Math.max(revision, snapshot.revision()))));
@@ -398,12 +433,17 @@ public final class Registry {
 
     /** The instances of a range as they were at a revision. Those that have changed since must fit a response. */
     public CompletionStage<RegistrySnapshot> snapshotAt(Caller caller, KeyRange range, long revision) {
+        return snapshotAt(caller, Need.reading(range), range, revision);
+    }
+
+    /** Like {@link #snapshotAt}, but with only the instances that the caller may read now. */
+    public CompletionStage<RegistrySnapshot> listAt(Caller caller, KeyRange range, long revision) {
+        return snapshotAt(caller, Need.listing(range), range, revision);
+    }
+
+    private CompletionStage<RegistrySnapshot> snapshotAt(Caller caller, Need need, KeyRange range, long revision) {
         return replica.read(
-                caller,
-                Need.reading(range),
-                Freshness.LOCAL,
-                Length.LONG,
-                store -> loadAt(caller, store, range, revision));
+                caller, need, Freshness.LOCAL, Length.LONG, store -> loadAt(caller, store, range, revision));
     }
 
     private RegistrySnapshot loadAt(Caller caller, KvStore store, KeyRange range, long revision) {
@@ -413,7 +453,11 @@ public final class Registry {
             throw cache.unavailable();
         }
         InstanceLoader.LoadResult past = InstanceLoader.load(
-                store, range, revision == 0 ? store.currentRevision() : revision, current, bytes -> {
+                store,
+                replica.rights(caller).readable(range),
+                revision == 0 ? store.currentRevision() : revision,
+                current,
+                bytes -> {
                     replica.memory().checkResponseSize(bytes);
                     return true;
                 });
@@ -454,7 +498,20 @@ public final class Registry {
     /** Streams the events of the instances in a range, starting at a revision; 0 for future events only. */
     public RegistryEventStream watch(
             Caller caller, KeyRange range, long fromRevision, RegistryEventStream.Listener listener) {
-        return new RegistryEventStream(replica, parsedEvents, caller, range, fromRevision, listener);
+        return new RegistryEventStream(
+                replica, worker, parsedEvents, caller, Need.reading(range), range, fromRevision, listener);
+    }
+
+    /**
+     * Like {@link #watch}, but with only the events that the caller may read. The loss of its last permission in the
+     * range ends the stream, so that the client does not mistake it for a lack of changes.
+     */
+    public RegistryEventStream watchReadable(
+            Caller caller, KeyRange range, long fromRevision, RegistryEventStream.Listener listener) {
+        Need need = replica.rights(caller).mayReadAny(range)
+                ? (rights, attached) -> rights.mayReadAny(range)
+                : Need.listing(range);
+        return new RegistryEventStream(replica, worker, parsedEvents, caller, need, range, fromRevision, listener);
     }
 
     /**
@@ -463,12 +520,23 @@ public final class Registry {
      * @param limit the maximum number of events; the newest are returned
      */
     public CompletionStage<List<RegistryEvent>> events(Caller caller, KeyRange range, long fromRevision, int limit) {
+        return events(caller, Need.reading(range), range, fromRevision, limit);
+    }
+
+    /** Like {@link #events}, but with only the events that the caller may read. The limit applies to those. */
+    public CompletionStage<List<RegistryEvent>> listEvents(
+            Caller caller, KeyRange range, long fromRevision, int limit) {
+        return events(caller, Need.listing(range), range, fromRevision, limit);
+    }
+
+    private CompletionStage<List<RegistryEvent>> events(
+            Caller caller, Need need, KeyRange range, long fromRevision, int limit) {
         return replica.read(
                 caller,
-                Need.reading(range),
+                need,
                 Freshness.LOCAL,
                 Length.LONG,
-                store -> InstanceLoader.readEvents(store, range, fromRevision, limit));
+                store -> InstanceLoader.readEvents(store, range, replica.rights(caller), fromRevision, limit));
     }
 
     /**

@@ -113,7 +113,7 @@ final class RegistryCache implements WatchListener {
         boolean mayFit = index.mayFit();
         InstanceLoader.LoadResult all = InstanceLoader.load(
                 store,
-                InstanceKey.all(),
+                List.of(InstanceKey.all()),
                 store.currentRevision(),
                 known,
                 bytes -> mayFit && index.tryHold(known.heapBytes() + bytes));

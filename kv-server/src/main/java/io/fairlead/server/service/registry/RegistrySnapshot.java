@@ -4,13 +4,13 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.RestoredRevisions;
 import io.fairlead.kv.auth.Rights;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -21,16 +21,39 @@ public final class RegistrySnapshot {
     /** A change copies only the shards of the services that it concerns. */
     private static final int SHARDS = 128;
 
-    static final RegistrySnapshot EMPTY = new RegistrySnapshot(0, Collections.nCopies(SHARDS, Map.of()), 0);
+    static final RegistrySnapshot EMPTY =
+            new RegistrySnapshot(0, Collections.nCopies(SHARDS, ServiceShard.EMPTY), 0, null);
 
     private final long revision;
-    private final List<Map<ServiceKey, Service>> shards;
+    private final List<ServiceShard> shards;
     private final long heapBytes;
+    private final @Nullable Filter filter;
 
-    private RegistrySnapshot(long revision, List<Map<ServiceKey, Service>> shards, long heapBytes) {
+    /** Makes a snapshot a view of those instances in a range of {@code source} that a user may read. */
+    private record Filter(RegistrySnapshot source, Rights rights, KeyRange range) {
+        @Nullable
+        Service find(ServiceKey key) {
+            Service service = source.find(key);
+            KeyRange keys = key.range();
+            if (service == null || !keys.meets(range) || !rights.mayReadAny(keys)) {
+                return null;
+            }
+            if (rights.mayRead(keys)) {
+                return service;
+            }
+            // A permission on a key prefix can cover some instances of a service.
+            List<RegisteredInstance> readable = service.instances().stream()
+                    .filter(one -> rights.mayRead(one.instance().key().range()))
+                    .toList();
+            return readable.isEmpty() ? null : new Service(key, readable);
+        }
+    }
+
+    private RegistrySnapshot(long revision, List<ServiceShard> shards, long heapBytes, @Nullable Filter filter) {
         this.revision = revision;
         this.shards = shards;
         this.heapBytes = heapBytes;
+        this.filter = filter;
     }
 
     /** Uses other bits of the hash than the maps do. */
@@ -39,7 +62,14 @@ public final class RegistrySnapshot {
     }
 
     private Stream<Service> unsortedServices() {
-        return shards.stream().flatMap(shard -> shard.values().stream());
+        if (filter == null) {
+            return shards.stream().flatMap(shard -> shard.services().values().stream());
+        }
+        List<KeyRange> readable = filter.rights.readable(filter.range);
+        return shards.stream()
+                .flatMap(shard -> shard.candidates(readable).stream())
+                .map(filter::find)
+                .filter(Objects::nonNull);
     }
 
     /** See {@link HeapSizes}. */
@@ -64,12 +94,14 @@ public final class RegistrySnapshot {
 
     /** How many services there are. */
     public int size() {
-        return shards.stream().mapToInt(Map::size).sum();
+        return filter == null
+                ? shards.stream().mapToInt(shard -> shard.services().size()).sum()
+                : (int) unsortedServices().count();
     }
 
     /** A service; null if it has no instances. */
     public @Nullable Service find(ServiceKey key) {
-        return shards.get(shardOf(key)).get(key);
+        return filter == null ? shards.get(shardOf(key)).services().get(key) : filter.find(key);
     }
 
     /** An instance; null if there is none. */
@@ -89,37 +121,19 @@ public final class RegistrySnapshot {
         return unsortedServices().flatMap(service -> service.instances().stream());
     }
 
-    /** The instances of a range that a user may read. This snapshot itself if the user may read the whole range. */
+    /**
+     * The instances of a range that a user may read; this snapshot itself if that is the whole range. The result is a
+     * view that copies nothing, and listing it visits only the readable services.
+     */
     public RegistrySnapshot readableBy(Rights rights, KeyRange range) {
-        if (rights.mayRead(range)) {
-            return this;
-        }
-        List<Map<ServiceKey, Service>> filtered = new ArrayList<>(SHARDS);
-        for (Map<ServiceKey, Service> shard : shards) {
-            Map<ServiceKey, Service> kept = new HashMap<>();
-            shard.forEach((key, service) -> {
-                KeyRange keys = InstanceKey.ofService(key.namespace(), key.group(), key.service());
-                if (keys.meets(range) && rights.mayReadAny(keys)) {
-                    Service part = rights.mayRead(keys) ? service : readablePart(service, rights);
-                    if (!part.instances().isEmpty()) {
-                        kept.put(key, part);
-                    }
-                }
-            });
-            filtered.add(kept);
-        }
-        return new RegistrySnapshot(revision, filtered, heapBytes);
+        return rights.mayRead(range)
+                ? this
+                : new RegistrySnapshot(revision, shards, heapBytes, new Filter(this, rights, range));
     }
 
-    /** A permission on a key prefix can cover some instances of a service. */
-    private static Service readablePart(Service service, Rights rights) {
-        SortedMap<String, @Nullable RegisteredInstance> hidden = new TreeMap<>();
-        for (RegisteredInstance one : service.instances()) {
-            if (!rights.mayRead(KeyRange.of(one.instance().key().storeKeyBytes()))) {
-                hidden.put(one.instance().id(), null);
-            }
-        }
-        return service.with(hidden);
+    /** The permissions that this view is filtered by. Null for a whole snapshot, the only kind to share among users. */
+    public @Nullable Rights filteredBy() {
+        return filter == null ? null : filter.rights;
     }
 
     /** Builds the next snapshot from an existing one, sharing the unmodified services. <b>Threads:</b> one. */
@@ -197,28 +211,30 @@ public final class RegistrySnapshot {
         }
 
         RegistrySnapshot build() {
-            List<Map<ServiceKey, Service>> shards = new ArrayList<>(before.shards);
-            BitSet copied = new BitSet(SHARDS);
+            Map<Integer, Map<ServiceKey, Service>> copies = new HashMap<>();
             long bytes = heapBytes;
             for (Changes changes : modified.values()) {
                 Service service = changes.before.with(changes.byId);
-                int shard = shardOf(service.key());
                 copiedBytes +=
                         (long) REFERENCE_BYTES * changes.before.instances().size();
-                if (!copied.get(shard)) {
-                    copiedBytes += (long) MAP_ENTRY_BYTES * shards.get(shard).size();
-                    copied.set(shard);
-                    shards.set(shard, new HashMap<>(shards.get(shard)));
-                }
+                Map<ServiceKey, Service> shard = copies.computeIfAbsent(shardOf(service.key()), this::copyOfShard);
                 if (service.instances().isEmpty()) {
-                    shards.get(shard).remove(service.key());
+                    shard.remove(service.key());
                     bytes -= HeapSizes.of(service.key());
                     replacedBytes += HeapSizes.of(service.key());
                 } else {
-                    shards.get(shard).put(service.key(), service);
+                    shard.put(service.key(), service);
                 }
             }
-            return new RegistrySnapshot(revision, shards, bytes);
+            List<ServiceShard> shards = new ArrayList<>(before.shards);
+            copies.forEach((index, copy) -> shards.set(index, shards.get(index).with(copy)));
+            return new RegistrySnapshot(revision, shards, bytes, null);
+        }
+
+        private Map<ServiceKey, Service> copyOfShard(int index) {
+            Map<ServiceKey, Service> services = before.shards.get(index).services();
+            copiedBytes += (long) MAP_ENTRY_BYTES * services.size();
+            return new HashMap<>(services);
         }
     }
 }

@@ -20,7 +20,6 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SelfPreservationFlag {
     private static final String KEY = "@sys/registry/brake";
+    private static final KeyRange REGISTRY = StoreOps.range("@sys/registry/");
     private static final Logger LOG = LoggerFactory.getLogger(SelfPreservationFlag.class);
     private static final long TICK_NANOS = 1_000_000_000;
 
@@ -76,7 +76,7 @@ final class SelfPreservationFlag {
         if (leaderTerm == 0) {
             return completedFuture(true);
         }
-        return read(replica, Caller.SERVER, leaderTerm == term ? Freshness.LOCAL : Freshness.LINEARIZABLE)
+        return read(replica, Caller.SERVER, Need.NOTHING, leaderTerm == term ? Freshness.LOCAL : Freshness.LINEARIZABLE)
                 .thenComposeAsync(flag -> update(leaderTerm, flag), worker::execute);
     }
 
@@ -172,8 +172,8 @@ final class SelfPreservationFlag {
                 .thenApply(response -> response.getSucceeded());
     }
 
-    private static CompletionStage<Optional<KeyValue>> read(Replica replica, Caller caller, Freshness freshness) {
-        Need need = Need.reading(KeyRange.of(KEY.getBytes(StandardCharsets.UTF_8)));
+    private static CompletionStage<Optional<KeyValue>> read(
+            Replica replica, Caller caller, Need need, Freshness freshness) {
         return replica.read(
                 caller,
                 need,
@@ -183,10 +183,15 @@ final class SelfPreservationFlag {
                         .findFirst());
     }
 
-    /** The published state as JSON; empty while self-preservation is inactive. */
+    /**
+     * The published state as JSON; empty while self-preservation is inactive. It names no service and concerns them
+     * all, so it is hidden only from a caller that may read nothing of the registry.
+     */
     static CompletionStage<Optional<String>> readState(Replica replica, Caller caller) {
-        return read(replica, caller, Freshness.LOCAL)
-                .thenApply(flag -> flag.map(SelfPreservationFlag::parseOrSkip).map(JsonNode::toString));
+        return read(replica, caller, Need.listing(REGISTRY), Freshness.LOCAL)
+                .thenApply(flag -> flag.filter(any -> replica.rights(caller).mayReadAny(REGISTRY))
+                        .map(SelfPreservationFlag::parseOrSkip)
+                        .map(JsonNode::toString));
     }
 
     /** Makes the leader end self-preservation. */

@@ -1,5 +1,6 @@
 package io.fairlead.server.service.registry;
 
+import io.fairlead.kv.KeyRange;
 import java.util.Comparator;
 import java.util.Locale;
 
@@ -28,6 +29,11 @@ public record ServiceKey(String namespace, String group, String service) impleme
     /** The key of an instance's service. */
     public static ServiceKey of(InstanceKey key) {
         return new ServiceKey(key.namespace(), key.group(), key.service());
+    }
+
+    /** The keys of the service's instances. */
+    public KeyRange range() {
+        return InstanceKey.ofService(namespace, group, service);
     }
 
     @Override

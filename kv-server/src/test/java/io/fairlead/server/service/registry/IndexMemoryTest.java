@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
@@ -195,7 +196,11 @@ class IndexMemoryTest {
                         Replica.Freshness.LOCAL,
                         Replica.Length.SHORT,
                         store -> InstanceLoader.readEvents(
-                                store, InstanceKey.ofService("public", "DEFAULT_GROUP", service), from, 1000))
+                                store,
+                                InstanceKey.ofService("public", "DEFAULT_GROUP", service),
+                                Rights.ALL,
+                                from,
+                                1000))
                 .toCompletableFuture()
                 .join();
     }
