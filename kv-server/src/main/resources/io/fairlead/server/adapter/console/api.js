@@ -14,7 +14,7 @@ export class Problem extends Error {
 
 let askForName = () => {};
 
-/** Says what is to be done when a request needs somebody who has signed in. */
+/** Sets the action for a request that needs credentials. Its argument is whether a token has ended. */
 export function whenNobodyIsSignedIn(action) {
   askForName = action;
 }
@@ -29,7 +29,7 @@ export async function signIn(name, password) {
 
 export function signOut() {
   sessionStorage.removeItem(TOKEN);
-  askForName();
+  askForName(true);
 }
 
 /** The response of a request that succeeded. */
@@ -54,7 +54,7 @@ export async function request(method, path, { body, headers = {}, signal } = {})
   const problem = new Problem(response.status, messageOf(await response.text()));
   if (response.status === 401 || /user name is empty|invalid auth token/.test(problem.message)) {
     sessionStorage.removeItem(TOKEN);
-    askForName();
+    askForName(token !== null);
   }
   throw problem;
 }

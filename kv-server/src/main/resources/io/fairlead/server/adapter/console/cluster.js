@@ -10,7 +10,7 @@ const SLOW_PERIOD_MILLIS = 10_000;
 
 const hex = (id) => BigInt(id).toString(16);
 
-export default function Cluster() {
+export default function Cluster({ identity }) {
   const [dialog, setDialog] = useState();
   const replacement = useRef();
   const { data, problem, reload } = useData(async () => {
@@ -27,7 +27,7 @@ export default function Cluster() {
   const leader = hex(status.leader ?? 0);
   const close = () => setDialog();
   return html`
-    <div class="top"><h1>${t('Cluster')}</h1><span class="space"></span><${Copy} /></div>
+    <div class="top"><h1>${t('Cluster')}</h1><span class="space"></span>${identity.root && html`<${Copy} />`}</div>
     <${Failure} problem=${problem} />
     ${!status.leader && html`<p class="failure" role="alert">${t('The cluster has no leader. Writes cannot complete until a majority of the members is reachable.')}</p>`}
     ${alarms.map(({ alarm, memberID }) => html`<p class="failure" role="alert">${t('Alarm {0} is active on member {1}', alarm, hex(memberID))}</p>`)}
@@ -37,7 +37,7 @@ export default function Cluster() {
       <div><dt>${t('Store size')}</dt><dd>${t('{0} of {1}', size(status.dbSizeInUse ?? 0), size(status.dbSizeQuota ?? 0))}</dd></div>
     </dl>
     <${Table} headings=${[t('Member'), t('Role'), t('Lag (log entries)'), t('Disk'), t('Started'), t('Addresses'), '']} items=${members} empty=""
-      row=${(member) => html`<${Member} key=${member.id} member=${member} isOwn=${member.id === own} isLeader=${member.id === leader} ask=${setDialog} />`} />
+      row=${(member) => html`<${Member} key=${member.id} member=${member} isOwn=${member.id === own} isLeader=${member.id === leader} ask=${identity.root && setDialog} />`} />
     <${Charts} />
     <${SlowCalls} />
     ${dialog?.kind === 'lead' && html`<${Dialog} title=${t('Transfer leadership to {0}?', dialog.name)} action=${t('Make leader')} onClose=${close}
@@ -77,14 +77,14 @@ function Member({ member, isOwn, isLeader, ask }) {
     <td>${answers && t('{0} store, {1} free', size(storeBytes), size(freeBytes))}</td>
     <td>${answers && html`<${Ago} millis=${startedMillis} /> <small>${version}</small>`}</td>
     <td>${clientURLs.join(', ')}<br /><small>${peerURLs.join(', ')}</small></td>
-    <td class="actions">
+    <td class="actions">${ask && html`
       ${!isLeader && !isLearner && answers && html`<button onClick=${() => ask({ kind: 'lead', id, name })}>${t('Make leader')}</button>`}
       ${!isLeader && name && html`<button onClick=${() => ask({ kind: 'replace', id, name, peerURLs })}>${t('Replace')}</button>`}
-      <button class="danger" onClick=${() => ask({ kind: 'remove', id, name: name || id })}>${t('Remove')}</button>
+      <button class="danger" onClick=${() => ask({ kind: 'remove', id, name: name || id })}>${t('Remove')}</button>`}
     </td></tr>`;
 }
 
-/** Whose calls they are is nobody's business but root's: the others are not shown any. */
+/** Root sees the slow requests of all users, and other users see their own. */
 function SlowCalls() {
   const { data, reload } = useData(async () => (await json('GET', '/cluster/v1/slow-calls')).calls, []);
   useEvery(SLOW_PERIOD_MILLIS, reload);

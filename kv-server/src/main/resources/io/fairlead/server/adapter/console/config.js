@@ -1,11 +1,11 @@
 // Settings of applications: found, edited, compared before they are published, and taken back.
 import { html, useEffect, useRef, useState } from 'htm/preact';
 import { json, path } from './api.js';
+import { DOCUMENTS, namespacesOf } from './identity.js';
 import { t } from './text.js';
 import { Ago, Badge, Dialog, Difference, Empty, Failure, Field, Search, Table, useData, useEvents, useEvery, wordsOf } from './parts.js';
 
 const ROOT = ['config', 'v1'];
-const PUBLIC = 'public';
 const DEFAULT_GROUP = 'DEFAULT_GROUP';
 const CONFLICT = 409;
 const PERIOD_MILLIS = 5000;
@@ -13,13 +13,14 @@ const MOST_READERS = 50;
 
 const linkTo = (...parts) => `#/config/${parts.map(encodeURIComponent).join('/')}`;
 
-export default function Configuration({ parts }) {
+export default function Configuration({ parts, identity }) {
+  const known = namespacesOf(identity, DOCUMENTS);
   return parts.length === 3
     ? html`<${Document} key=${parts.join('/')} namespace=${parts[0]} group=${parts[1]} name=${parts[2]} />`
-    : html`<${List} key=${parts[0]} namespace=${parts[0] || PUBLIC} />`;
+    : html`<${List} key=${parts[0]} namespace=${parts[0] || known[0]} known=${known} />`;
 }
 
-function List({ namespace }) {
+function List({ namespace, known }) {
   const [wanted, setWanted] = useState('');
   const [isNew, setNew] = useState(false);
   const address = path([...ROOT, 'documents'], { namespace });
@@ -37,7 +38,7 @@ function List({ namespace }) {
       <${Search} label=${t('Search documents')} value=${wanted} onInput=${setWanted} />
       <label class="inline">${t('Namespace')}
         <select value=${namespace} onChange=${(event) => { location.hash = linkTo(event.target.value); }}>
-          ${[...new Set([PUBLIC, namespace, ...data?.namespaces ?? []])].map((name) => html`<option>${name}</option>`)}
+          ${[...new Set([...known, namespace, ...data?.namespaces ?? []])].map((name) => html`<option value=${name}>${name}</option>`)}
         </select></label>
       <button class="primary" onClick=${() => setNew(true)}>${t('New document')}</button>
     </div>

@@ -1,26 +1,31 @@
 // What happened, who did it, and how things were: services, documents and keys at any moment that is kept.
 import { html, useState } from 'htm/preact';
 import { base64, bytesOf, etcd, fromBase64, json, path, textOf } from './api.js';
+import { INSTANCES, namespacesOf, readableParts } from './identity.js';
 import { moment, number, t } from './text.js';
-import { Ago, Badge, Empty, Failure, Table, useData, useEvents } from './parts.js';
+import { Ago, Badge, Empty, Failure, Namespace, Table, useData, useEvents } from './parts.js';
 
 const SPANS = { 10: () => t('Last 10 minutes'), 60: () => t('Last hour'), 1440: () => t('Last 24 hours') };
-const EVENTS = '/registry/v1/events';
+const ROOT = ['registry', 'v1'];
 const KINDS = { registered: 'good', changed: 'plain', left: 'bad' };
 const words = { registered: () => t('registered'), changed: () => t('changed'), left: () => t('removed') };
 const MOST_SHOWN = 50;
 const MOST_KEYS = 5000;
 const MOST_NAMESPACES = 20;
 
-export default function History() {
+export default function History({ identity }) {
+  const known = namespacesOf(identity, INSTANCES);
+  const [namespace, setNamespace] = useState(known[0]);
   const [span, setSpan] = useState(60);
   const [minutesAgo, setMinutesAgo] = useState(0);
-  const { data, problem, reload } = useData(() => json('GET', `${EVENTS}?from=${span}m&limit=500`), [span]);
-  useEvents(EVENTS, reload);
+  const { data, problem, reload } = useData(
+    () => json('GET', path([...ROOT, 'events'], { namespace, from: `${span}m`, limit: 500 })), [namespace, span]);
+  useEvents(path([...ROOT, 'events'], { namespace }), reload);
   const events = (data?.events ?? []).toReversed();
   return html`
     <div class="top">
       <h1>${t('History')}</h1>
+      <${Namespace} value=${namespace} known=${known} onChange=${setNamespace} />
       <label class="inline">${t('Time range')}
         <select value=${span} onChange=${(event) => { setSpan(Number(event.target.value)); setMinutesAgo(0); }}>
           ${Object.entries(SPANS).map(([minutes, name]) => html`<option value=${minutes}>${name()}</option>`)}
@@ -29,7 +34,7 @@ export default function History() {
     <label class="slider"><span>${minutesAgo ? t('State at {0}', moment(Date.now() - minutesAgo * 60_000)) : t('Drag the slider left to see an earlier state')}</span>
       <input type="range" min="0" max=${span} value=${span - minutesAgo}
         onChange=${(event) => setMinutesAgo(span - Number(event.target.value))} /></label>
-    ${minutesAgo > 0 && html`<${Then} key=${minutesAgo} minutesAgo=${minutesAgo} />`}
+    ${minutesAgo > 0 && html`<${Then} key=${`${minutesAgo}/${namespace}`} minutesAgo=${minutesAgo} namespace=${namespace} identity=${identity} />`}
     <${Failure} problem=${problem} />
     ${data && html`<${Table} headings=${[t('Time'), t('Event'), t('Service'), t('Instance'), t('Reason'), t('Changed by')]} items=${events}
       empty=${t('No registry events in this time range.')}
@@ -65,10 +70,10 @@ async function documentsAt(revision) {
 }
 
 /** The keys of applications at a revision; 0 for now. What the server keeps for itself is between them. */
-async function keysAt(revision) {
+async function keysAt(revision, identity) {
   const ranges = [['AA==', base64(bytesOf('@sys/'))], [base64(bytesOf('@sys0')), 'AA==']];
-  const found = await Promise.all(ranges.map(([key, end]) =>
-    etcd('kv/range', { key, range_end: end, limit: MOST_KEYS, keys_only: true, revision })));
+  const found = await Promise.all(ranges.flatMap(([key, end]) => readableParts(identity, key, end)).map((range) =>
+    etcd('kv/range', { ...range, limit: MOST_KEYS, keys_only: true, revision })));
   return new Map(found.flatMap(({ kvs = [] }) => kvs).map((kv) => [kv.key, { key: kv.key, stamp: kv.mod_revision }]));
 }
 
@@ -82,14 +87,14 @@ const stored = (revision) => ({ key }) =>
   html`<a href="#/keys/key/${encodeURIComponent(key)}/${revision}">${textOf(fromBase64(key)) ?? t('(binary data)')}</a>`;
 
 /** What was there at a moment, and what is different now. */
-function Then({ minutesAgo }) {
+function Then({ minutesAgo, namespace, identity }) {
   const { data, problem } = useData(async () => {
     const [then, difference] = await Promise.all([
-      json('GET', `/registry/v1/services?ago=${minutesAgo}m`),
-      json('GET', `/registry/v1/diff?from=${minutesAgo}m`),
+      json('GET', path([...ROOT, 'services'], { namespace, ago: `${minutesAgo}m` })),
+      json('GET', path([...ROOT, 'diff'], { namespace, from: `${minutesAgo}m` })),
     ]);
     const [documents, keys] = await Promise.all([documentsAt, keysAt].map(async (at) =>
-      compared(...await Promise.all([at(then.revision), at(0)]))));
+      compared(...await Promise.all([at(then.revision, identity), at(0, identity)]))));
     return { then, services: { came: difference.registered, changed: difference.changed.map(({ after }) => after), left: difference.left }, documents, keys };
   }, []);
   if (!data) {

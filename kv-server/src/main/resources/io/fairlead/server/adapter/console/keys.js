@@ -1,6 +1,7 @@
 // The key space as folders, and what stands in a key: now, and before.
 import { html, useState } from 'htm/preact';
 import { base64, bytesOf, endOf, etcd, fromBase64, textOf } from './api.js';
+import { readableParts } from './identity.js';
 import { number, size, t } from './text.js';
 import { Badge, Dialog, Empty, Failure, Field, Table, useData, useEvery } from './parts.js';
 
@@ -18,7 +19,7 @@ function shown(bytes) {
     byte > 0x20 && byte < 0x7f ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`).join('');
 }
 
-export default function Keys({ parts }) {
+export default function Keys({ parts, identity }) {
   const [kind = 'below', key = '', revision = ''] = parts;
   if (kind === 'leases') {
     return key ? html`<${Lease} key=${key} id=${key} />` : html`<${Leases} />`;
@@ -26,29 +27,30 @@ export default function Keys({ parts }) {
   const bytes = fromBase64(key);
   return kind === 'key'
     ? html`<${Key} key=${`${key}@${revision}`} name=${bytes} revision=${revision} />`
-    : html`<${Folder} key=${`${key}@${revision}`} prefix=${bytes} revision=${revision} />`;
+    : html`<${Folder} key=${`${key}@${revision}`} prefix=${bytes} revision=${revision} identity=${identity} />`;
 }
 
-/** Keys and folders right below a prefix. What is in a folder is passed over, however much that is. */
-async function below(prefix, revision) {
+/** The readable keys and folders right below a prefix. What is in a folder is passed over, however much that is. */
+async function below(prefix, revision, identity) {
   const items = [];
-  const end = endOf(prefix);
-  let from = prefix.length > 0 ? prefix : new Uint8Array([0]);
-  for (let hasMore = true; hasMore && items.length < MOST;) {
-    const { kvs = [], more } = await etcd('kv/range', {
-      key: base64(from), range_end: base64(end), limit: AT_ONCE, keys_only: true, revision: revision || 0, serializable: true,
-    });
-    hasMore = more === true;
-    let folder;
-    for (const kv of kvs) {
-      const key = fromBase64(kv.key);
-      if (folder && folder.every((byte, i) => byte === key[i])) {
-        continue;
+  let folder;
+  for (const range of readableParts(identity, base64(prefix.length > 0 ? prefix : new Uint8Array([0])), base64(endOf(prefix)))) {
+    let from = range.key;
+    for (let hasMore = true; hasMore && items.length < MOST;) {
+      const { kvs = [], more } = await etcd('kv/range', {
+        ...range, key: from, limit: AT_ONCE, keys_only: true, revision: revision || 0, serializable: true,
+      });
+      for (const kv of kvs) {
+        const key = fromBase64(kv.key);
+        if (!folder || !folder.every((byte, i) => byte === key[i])) {
+          const slash = key.indexOf(SLASH, prefix.length);
+          folder = slash < 0 ? undefined : key.slice(0, slash + 1);
+          items.push({ key: folder ?? key, isFolder: slash >= 0, ...(!folder && { version: kv.version, revision: kv.mod_revision }) });
+        }
+        from = base64(folder ? endOf(folder) : new Uint8Array([...key, 0]));
       }
-      const slash = key.indexOf(SLASH, prefix.length);
-      folder = slash < 0 ? undefined : key.slice(0, slash + 1);
-      items.push({ key: folder ?? key, isFolder: slash >= 0, ...(!folder && { version: kv.version, revision: kv.mod_revision }) });
-      from = folder ? endOf(folder) : new Uint8Array([...key, 0]);
+      // A folder can end after the readable range.
+      hasMore = more === true && readableParts(identity, from, range.range_end).length > 0;
     }
   }
   return items;
@@ -63,15 +65,15 @@ function Crumbs({ name, revision }) {
 const AsOf = ({ revision, link }) => html`<label class="inline">${t('As of revision')}
   <input type="number" min="1" placeholder=${t('latest')} defaultValue=${revision} onChange=${(event) => { location.hash = link(event.target.value); }} /></label>`;
 
-function Folder({ prefix, revision }) {
+function Folder({ prefix, revision, identity }) {
   const [isNew, setNew] = useState(false);
-  const { data, problem } = useData(() => below(prefix, revision), []);
+  const { data, problem } = useData(() => below(prefix, revision, identity), []);
   return html`
     ${prefix.length > 0 && html`<${Crumbs} name=${prefix} revision=${revision} />`}
     <div class="top">
       <h1>${prefix.length > 0 ? shown(prefix) : t('Keys')}</h1>
       <span class="space"></span>
-      <a href="#/keys/leases">${t('Leases')}</a>
+      ${identity.root && html`<a href="#/keys/leases">${t('Leases')}</a>`}
       <${AsOf} revision=${revision} link=${(next) => linkTo('below', prefix, next)} />
       <button class="primary" onClick=${() => setNew(true)}>${t('New key')}</button>
     </div>

@@ -2,7 +2,8 @@
 import { html, render, useEffect, useState } from 'htm/preact';
 import { isSignedIn, onConnection, signIn, signOut, whenNobodyIsSignedIn } from './api.js';
 import { language, languages, setLanguage, t } from './text.js';
-import { Failure, Field } from './parts.js';
+import { loadIdentity } from './identity.js';
+import { Failure, Field, useData } from './parts.js';
 
 /** Each page is loaded when somebody goes there. */
 const PAGES = {
@@ -21,14 +22,15 @@ function place() {
   return PAGES[name] ? { name, parts } : { name: FIRST, parts: [] };
 }
 
-function SignIn({ onDone }) {
+/** `onSkip` is set if callers without credentials have a role. */
+function SignIn({ onDone, onSkip }) {
   const [problem, setProblem] = useState();
   const submit = async (event) => {
     event.preventDefault();
     const { name, password } = Object.fromEntries(new FormData(event.target));
     try {
       await signIn(name, password);
-      onDone();
+      await onDone();
     } catch (failure) {
       setProblem(failure);
     }
@@ -36,10 +38,12 @@ function SignIn({ onDone }) {
   return html`<main class="sign-in"><form onSubmit=${submit}>
     <img src="/ui/icon.svg" alt="" width="40" height="40" />
     <h1>Fairlead</h1>
-    <${Field} label=${t('Name')} name="name" autocomplete="username" required autofocus />
-    <${Field} label=${t('Password')} name="password" type="password" autocomplete="current-password" />
+    <${Field} label=${t('Name')} name="name" autocomplete="username" autofocus />
+    <${Field} label=${t('Password')} name="password" type="password" autocomplete="current-password"
+      hint=${t('You can enter an API token as the password, and leave the name empty.')} />
     <${Failure} problem=${problem} />
     <button class="primary">${t('Sign in')}</button>
+    ${onSkip && html`<button type="button" onClick=${onSkip}>${t('Continue without signing in')}</button>`}
   </form></main>`;
 }
 
@@ -48,13 +52,24 @@ function Frame() {
   const [page, setPage] = useState();
   const [isReached, setReached] = useState(true);
   const [needsName, setNeedsName] = useState(false);
+  const [isGuest, setGuest] = useState(false);
+  // Grants can change while the console is open, so each page loads the identity again.
+  const { data: identity, problem, reload } = useData(loadIdentity, [here.name]);
 
   useEffect(() => {
     const move = () => setHere(place());
     addEventListener('hashchange', move);
-    whenNobodyIsSignedIn(() => setNeedsName(true));
     return onConnection(setReached);
   }, []);
+  // A guest has declined to sign in, so a refused request shows its error on the page.
+  whenNobodyIsSignedIn((hadToken) => {
+    if (hadToken || !isGuest) {
+      setNeedsName(true);
+    }
+    if (hadToken) {
+      reload();
+    }
+  });
   useEffect(() => {
     let isWanted = true;
     PAGES[here.name].load().then((module) => isWanted && setPage({ name: here.name, view: module.default }));
@@ -62,8 +77,13 @@ function Frame() {
     return () => { isWanted = false; };
   }, [here.name]);
 
-  if (needsName) {
-    return html`<${SignIn} onDone=${() => setNeedsName(false)} />`;
+  if (needsName || (identity?.anonymous && !isGuest)) {
+    const enter = async (asGuest) => {
+      await reload();
+      setGuest(asGuest);
+      setNeedsName(false);
+    };
+    return html`<${SignIn} onDone=${() => enter(false)} onSkip=${identity?.anonymous && !problem && (() => enter(true))} />`;
   }
   return html`
     <header>
@@ -74,9 +94,12 @@ function Frame() {
         ${Object.entries(languages).map(([id, name]) => html`<option value=${id}>${name}</option>`)}
       </select>
       ${isSignedIn() && html`<button class="quiet" onClick=${signOut}>${t('Sign out')}</button>`}
+      ${identity?.anonymous && html`<button class="quiet" onClick=${() => setGuest(false)}>${t('Sign in')}</button>`}
     </header>
     ${!isReached && html`<p class="lost" role="status">${t('Connection lost. This page may be out of date. Reconnecting…')}</p>`}
-    <main>${page?.name === here.name && html`<${page.view} parts=${here.parts} />`}</main>`;
+    <main>${identity
+      ? page?.name === here.name && html`<${page.view} parts=${here.parts} identity=${identity} />`
+      : html`<${Failure} problem=${problem} />`}</main>`;
 }
 
 render(html`<${Frame} />`, document.getElementById('app'));

@@ -94,6 +94,11 @@ export function Search({ value, onInput, label }) {
     onInput=${(event) => onInput(event.target.value)} />`;
 }
 
+/** A field for a namespace, which suggests those that are `known`. */
+export const Namespace = ({ value, known, onChange }) => html`<label class="inline">${t('Namespace')}
+  <input defaultValue=${value} list="namespaces" onChange=${(event) => onChange(event.target.value || known[0])} /></label>
+  <datalist id="namespaces">${known.map((name) => html`<option value=${name} />`)}</datalist>`;
+
 /** Rows under headings; a row is made by `row` when it is shown. */
 export function Table({ headings, items, row, empty }) {
   const [shown, setShown] = useState(ROWS);

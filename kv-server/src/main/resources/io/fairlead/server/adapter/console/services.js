@@ -1,24 +1,25 @@
 // Who is there: services, and the instances of one.
 import { html, useState } from 'htm/preact';
 import { json, path, request } from './api.js';
+import { INSTANCES, namespacesOf } from './identity.js';
 import { number, t } from './text.js';
-import { Ago, Badge, Dialog, Failure, Field, Search, Table, useData, useEvents, useEvery } from './parts.js';
+import { Ago, Badge, Dialog, Failure, Field, Namespace, Search, Table, useData, useEvents, useEvery } from './parts.js';
 
 const ROOT = ['registry', 'v1'];
-const PUBLIC = 'public';
 const DEFAULT_GROUP = 'DEFAULT_GROUP';
 const EVENTS = '/registry/v1/events';
 const PERIOD_MILLIS = 5000;
 
 const linkTo = (...parts) => `#/services/${parts.map(encodeURIComponent).join('/')}`;
 
-export default function Services({ parts }) {
+export default function Services({ parts, identity }) {
+  const known = namespacesOf(identity, INSTANCES);
   return parts.length === 3
     ? html`<${Service} key=${parts.join('/')} namespace=${parts[0]} group=${parts[1]} name=${parts[2]} />`
-    : html`<${List} key=${parts[0]} namespace=${parts[0] || PUBLIC} />`;
+    : html`<${List} key=${parts[0] || known[0]} namespace=${parts[0] || known[0]} known=${known} />`;
 }
 
-function List({ namespace }) {
+function List({ namespace, known }) {
   const [wanted, setWanted] = useState('');
   const address = path([...ROOT, 'services'], { namespace });
   const { data, problem, reload } = useData(() => json('GET', address), [address]);
@@ -30,8 +31,7 @@ function List({ namespace }) {
     <div class="top">
       <h1>${t('Services')}</h1>
       <${Search} label=${t('Search services')} value=${wanted} onInput=${setWanted} />
-      <label class="inline">${t('Namespace')}
-        <input defaultValue=${namespace} onChange=${(event) => { location.hash = linkTo(event.target.value || PUBLIC); }} /></label>
+      <${Namespace} value=${namespace} known=${known} onChange=${(name) => { location.hash = linkTo(name); }} />
     </div>
     <${Failure} problem=${problem} />
     ${data && html`<p class="summary">${t('{0} services, {1} instances', number(all.length),

@@ -8,6 +8,7 @@ import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.ProcessCluster;
+import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -40,8 +41,8 @@ class ConsoleTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void people_use_it_while_the_leader_dies() throws Exception {
+    /** Returns the environment for Node.js, or skips the test if there is no browser. */
+    private static Map<String, String> assumeBrowser() throws Exception {
         Map<String, String> environment =
                 Map.of("NODE_PATH", NODE_CLIENTS.resolve("node_modules").toString());
         assumeTrue(
@@ -49,6 +50,44 @@ class ConsoleTest {
                 "npm's playwright-core is not installed: see .ci/run, which puts it into " + NODE_CLIENTS);
         assumeTrue(
                 Files.exists(Path.of("/usr/bin/chromium")), "there is no /usr/bin/chromium: apt-get install chromium");
+        return environment;
+    }
+
+    @Test
+    void a_team_sees_its_own_data_and_root_manages_grants_and_tokens() throws Exception {
+        Map<String, String> environment = assumeBrowser();
+        try (TestMember member = new TestMember()) {
+            HttpTester http = new HttpTester(member.port());
+            String instance = "{\"host\":\"10.1.0.7\",\"ttlSeconds\":0}";
+            http.send("PUT", "/registry/v1/services/open/instances/1", instance);
+            for (String team : List.of("orders", "billing")) {
+                http.send("PUT", "/registry/v1/services/" + team + "/instances/1?namespace=prod", instance);
+                http.send("PUT", "/config/v1/documents/" + team + ".yml?namespace=prod", "a: 1");
+                member.put("app/" + team + "/a", 0);
+            }
+            String token = Teams.enable(http)
+                    .user(
+                            "alice",
+                            "write service orders* prod",
+                            "write document orders* prod",
+                            "read consul-key app/orders/")
+                    .role("guests", "read service open")
+                    .anonymous("http", "guests")
+                    .token("laptop", "alice");
+            List<String> visit = List.of(
+                    "node",
+                    VISIT.resolveSibling("console-teams.js").toString(),
+                    "http://127.0.0.1:" + member.port(),
+                    token);
+            try (ClientProgram browser = new ClientProgram(environment, visit)) {
+                browser.awaitLines("Configuration is filtered", "done");
+            }
+        }
+    }
+
+    @Test
+    void people_use_it_while_the_leader_dies() throws Exception {
+        Map<String, String> environment = assumeBrowser();
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
             int leader = cluster.leader();
