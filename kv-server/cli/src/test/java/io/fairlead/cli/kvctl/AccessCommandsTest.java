@@ -143,6 +143,9 @@ class AccessCommandsTest {
                 output("token create retried --role retried --ttl 1h" + both).strip();
 
         assertThat(output("get r/a --token " + token)).isEmpty();
+        assertThat(run("", "token create retried --role retried" + both).err())
+                .contains("already exists")
+                .doesNotContain("may have been applied");
         assertThat(output("role revoke retried consul-key r/" + both)).contains("is revoked");
         assertThat(output("token revoke retried" + both)).isEqualTo("Token retried revoked\n");
     }

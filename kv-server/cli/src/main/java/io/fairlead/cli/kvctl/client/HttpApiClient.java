@@ -90,7 +90,7 @@ public final class HttpApiClient {
                     if (response.statusCode() / 100 == 2) {
                         return parse(response);
                     }
-                    if (response.statusCode() < 500 || response.statusCode() == 507) {
+                    if (!isUnavailable(response)) {
                         throw failure(endpoint, response);
                     }
                     hasUnknownOutcome |= response.statusCode() != 503;
@@ -115,6 +115,11 @@ public final class HttpApiClient {
         return hasUnknownOutcome;
     }
 
+    /** Status 507 is a full store or a limit, which a retry does not change. */
+    private static boolean isUnavailable(HttpResponse<String> response) {
+        return response.statusCode() >= 500 && response.statusCode() != 507;
+    }
+
     private static CallException failure(Endpoint endpoint, HttpResponse<String> response) {
         int status = response.statusCode();
         String error = parse(response).path("error").asText("");
@@ -127,7 +132,9 @@ public final class HttpApiClient {
         }
         return new CallException(
                 endpoint,
-                status == 404 ? GrpcStatus.NOT_FOUND : GrpcStatus.UNKNOWN,
+                isUnavailable(response)
+                        ? GrpcStatus.UNAVAILABLE
+                        : status == 404 ? GrpcStatus.NOT_FOUND : GrpcStatus.UNKNOWN,
                 error.isEmpty() ? "HTTP status " + status : error,
                 true);
     }

@@ -56,6 +56,9 @@ final class AccessApi {
                 context.terminal().warn("Note: a response was lost, and the retry found nothing left to remove");
                 return Json.MAPPER.missingNode();
             }
+            if (!e.canFailOver(true)) {
+                throw e; // A repetition of an applied change would have succeeded.
+            }
             throw new CommandException(
                     e.exitCode(), e.getMessage() + "\n  the change may have been applied: " + remedy);
         }

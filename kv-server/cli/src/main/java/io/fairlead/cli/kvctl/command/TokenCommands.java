@@ -84,7 +84,10 @@ public final class TokenCommands {
             return;
         }
         JsonNode created = api.change(
-                "POST", "/tokens", request, "if 'kvctl token list' shows the token, revoke it and create it again");
+                "POST",
+                "/tokens",
+                request,
+                "if 'kvctl token list' shows that the token is new, revoke it and create it again");
         ObjectNode result = Json.MAPPER.createObjectNode();
         created.forEachEntry(result::set);
         api.printLine(result.put("token", value), value);
