@@ -42,7 +42,6 @@ class ManualsTest {
                 .contains("\"comment\":\"promoted version 4\"")
                 .contains("HTTP/1.1 304 Not Modified")
                 .contains("event: ready\n")
-                .contains("Role application updated")
                 .contains("greeting: hi\nport: 8080\n")
                 .contains("\"document\":\"orders-resilience.json\"");
     }

@@ -61,6 +61,9 @@ final class HttpCaller implements Caller {
         if (token == null && String.valueOf(request.path()).startsWith("/v1/")) {
             token = request.getParam("token");
         }
+        if (token == null && String.valueOf(request.path()).startsWith("/spring/")) {
+            token = request.getHeader("x-config-token"); // spring.cloud.config.token
+        }
         if (token == null || token.isBlank()) {
             return null;
         }

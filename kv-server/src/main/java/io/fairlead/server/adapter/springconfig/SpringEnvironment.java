@@ -47,6 +47,18 @@ record SpringEnvironment(List<String> applications, List<String> profiles, Strin
     List<DocumentId> documents() {
         Set<String> names = new LinkedHashSet<>(List.of(SHARED_APPLICATION));
         names.addAll(applications);
+        return documentsOf(names);
+    }
+
+    /** The candidates without the shared documents, unless only those are requested. */
+    List<DocumentId> ownDocuments() {
+        List<String> own = applications.stream()
+                .filter(name -> !name.equals(SHARED_APPLICATION))
+                .toList();
+        return documentsOf(own.isEmpty() ? applications : own);
+    }
+
+    private List<DocumentId> documentsOf(Collection<String> names) {
         List<String> suffixes = new ArrayList<>(List.of(""));
         profiles.forEach(profile -> suffixes.add("-" + profile));
         Set<DocumentId> documents = new LinkedHashSet<>();

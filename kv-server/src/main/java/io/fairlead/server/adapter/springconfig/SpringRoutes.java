@@ -119,11 +119,15 @@ public final class SpringRoutes {
                 .thenApply(body -> WebResponse.of(200, ConfigFileRenderer.contentType(type), body));
     }
 
+    /** A caller that may read only the shared documents is refused, so that no application starts without its own. */
     private CompletionStage<List<DocumentSnapshot>> read(WebRequest request, SpringEnvironment environment) {
-        return center.read(request.caller(), environment.documents());
+        return center.readPermitted(request.caller(), environment.documents(), environment.ownDocuments());
     }
 
-    /** All instances of an application ask for the same versions, so these are parsed and rendered once. */
+    /**
+     * All instances of an application ask for the same versions, so these are parsed and rendered once. Callers share a
+     * body only if they may read the same versions.
+     */
     private CompletionStage<HttpBody> render(
             WebRequest request, SpringEnvironment environment, List<DocumentSnapshot> found, String format) {
         ConfigClient client = new ConfigRequest(request).client();

@@ -52,6 +52,7 @@ public final class ConfigCenter {
         this.versionTracker = new ClientVersionTracker(Clock.systemUTC(), replica.memory());
         this.cache = new DocumentCache(replica.memory());
         this.documents = new DocumentStore(replica, cache, trimsAtQuota);
+        replica.checkDirectWrites(ConfigKeys.ROOT.toStringUtf8(), new AuthorCheck(replica));
     }
 
     /** Fails unless the caller may change the documents. Call it before their content is parsed. */
@@ -113,15 +114,17 @@ public final class ConfigCenter {
 
     /** Republishes the content of an earlier version, even if the document has been deleted. */
     public CompletionStage<ChangeResult> rollback(EditRequest edit, long number) {
-        return version(edit.caller(), edit.id(), number).thenCompose(old -> {
-            if (!old.hasContent()) {
-                throw ConfigException.invalid("cannot roll back to version " + number + ": it has no content");
-            }
-            return applyEdit(
-                    edit,
-                    base -> base.withDefaultComment("rolled back to version " + number)
-                            .publish(old.type(), old.content()));
-        });
+        return authorizeEdits(edit.caller(), List.of(edit.id()))
+                .thenCompose(allowed -> version(edit.caller(), edit.id(), number))
+                .thenCompose(old -> {
+                    if (!old.hasContent()) {
+                        throw ConfigException.invalid("cannot roll back to version " + number + ": it has no content");
+                    }
+                    return applyEdit(
+                            edit,
+                            base -> base.withDefaultComment("rolled back to version " + number)
+                                    .publish(old.type(), old.content()));
+                });
     }
 
     /** Deletes a document and keeps its history. */
@@ -166,6 +169,16 @@ public final class ConfigCenter {
     /** Reads several documents at one revision, in the order of {@code ids}. */
     public CompletionStage<List<DocumentSnapshot>> read(Caller caller, List<DocumentId> ids) {
         return documents.read(caller, ids, true);
+    }
+
+    /**
+     * Like {@link #read(Caller, List)}, but a document that the caller may not read appears to be unpublished.
+     *
+     * @param anyOf the request is refused unless the caller may read at least one of these
+     */
+    public CompletionStage<List<DocumentSnapshot>> readPermitted(
+            Caller caller, List<DocumentId> ids, List<DocumentId> anyOf) {
+        return documents.readPermitted(caller, ids, anyOf);
     }
 
     /** Like {@link #read(Caller, List)}, but without the content, so that the documents may have any size. */

@@ -68,8 +68,7 @@ public final class ConfigChange {
         }
     }
 
-    /** Adds the writes, whether they are needed or not. */
-    void addWritesTo(TxnRequest.Builder txn) {
+    private void addWritesTo(TxnRequest.Builder txn) {
         ByteString document = ConfigKeys.documentKey(id());
         txn.addSuccess(put(ConfigKeys.versionKey(id(), version.number()), DocumentCodec.encode(version)));
         txn.addSuccess(after == null ? delete(document) : put(document, DocumentCodec.encode(after)));

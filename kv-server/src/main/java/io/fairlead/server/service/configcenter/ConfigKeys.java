@@ -73,6 +73,13 @@ final class ConfigKeys {
                 : Optional.empty();
     }
 
+    /** Whether a key is below the {@code history/} prefix of a namespace. */
+    static boolean isInHistory(ByteString key) {
+        return parseNamespacePrefix(key)
+                .filter(namespace -> key.substring(namespace.size()).startsWith(utf8("history/")))
+                .isPresent();
+    }
+
     static ByteString versionKey(DocumentId id, long number) {
         return historyPrefix(id).concat(utf8(String.format(Locale.ROOT, "%010d", number)));
     }

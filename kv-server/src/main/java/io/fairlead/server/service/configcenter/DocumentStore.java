@@ -7,6 +7,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.RestoredRevisions;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
@@ -14,6 +15,7 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes documents in the store.
@@ -64,59 +67,86 @@ final class DocumentStore {
      * @param withContent false to drop the content, which then does not count toward the limit
      */
     CompletionStage<List<DocumentSnapshot>> read(Caller caller, List<DocumentId> ids, boolean withContent) {
+        TxnRequest ranges = ranges(ids);
+        return replica.read(
+                caller,
+                Need.of(ranges),
+                Freshness.LINEARIZABLE,
+                Length.LONG,
+                store -> ids.size() == 1 && withContent
+                        ? List.of(firstDocument(ids.get(0), response(store.txn(ranges))))
+                        : read(store, Rights.ALL, ids, withContent));
+    }
+
+    /** See {@link ConfigCenter#readPermitted}. */
+    CompletionStage<List<DocumentSnapshot>> readPermitted(Caller caller, List<DocumentId> ids, List<DocumentId> anyOf) {
+        Need need = new Need.OfRequest(
+                ranges(ids), (rights, attached) -> anyOf.stream().anyMatch(id -> rights.mayRead(keyOf(id))));
+        return replica.read(caller, need, Freshness.LINEARIZABLE, Length.LONG, store -> {
+            Rights rights = replica.rights(caller);
+            if (anyOf.stream().noneMatch(id -> rights.mayRead(keyOf(id)))) {
+                throw new AuthException(rights.denial()); // The token has expired just now.
+            }
+            return read(store, rights, ids, true);
+        });
+    }
+
+    private List<DocumentSnapshot> read(KvStore store, Rights rights, List<DocumentId> ids, boolean withContent) {
+        long revision = Math.max(1, store.currentRevision());
+        List<DocumentSnapshot> snapshots = new ArrayList<>();
+        long bytes = 0;
+        for (DocumentId id : ids) {
+            List<KeyValue> found = rights.isRoot() || rights.mayRead(keyOf(id))
+                    ? PagedScan.entries(
+                            store,
+                            RangeRequest.newBuilder()
+                                    .setKey(ConfigKeys.documentKey(id))
+                                    .setRevision(revision))
+                    : List.of();
+            DocumentSnapshot snapshot = withContent
+                    ? snapshot(id, found, revision)
+                    : snapshot(id, found, revision).withoutContent();
+            snapshots.add(snapshot);
+            if (snapshot.isPublished()) {
+                bytes += withContent
+                        ? found.get(0).getValue().size()
+                        : snapshot.requireDocument().heapBytes();
+                ConfigLimits.READ.check(bytes);
+            }
+        }
+        return snapshots;
+    }
+
+    private static TxnRequest ranges(List<DocumentId> ids) {
         TxnRequest.Builder ranges = TxnRequest.newBuilder();
         ids.forEach(id -> ranges.addSuccess(range(RangeRequest.newBuilder().setKey(ConfigKeys.documentKey(id)))));
-        return replica.read(caller, Need.of(ranges.build()), Freshness.LINEARIZABLE, Length.LONG, store -> {
-            if (ids.size() == 1 && withContent) {
-                return List.of(firstDocument(ids.get(0), response(store.txn(ranges.build()))));
-            }
-            long revision = Math.max(1, store.currentRevision());
-            List<DocumentSnapshot> snapshots = new ArrayList<>();
-            long bytes = 0;
-            for (DocumentId id : ids) {
-                List<KeyValue> found = PagedScan.entries(
-                        store,
-                        RangeRequest.newBuilder()
-                                .setKey(ConfigKeys.documentKey(id))
-                                .setRevision(revision));
-                DocumentSnapshot snapshot = withContent
-                        ? snapshot(id, found, revision)
-                        : snapshot(id, found, revision).withoutContent();
-                snapshots.add(snapshot);
-                if (snapshot.isPublished()) {
-                    bytes += withContent
-                            ? found.get(0).getValue().size()
-                            : snapshot.requireDocument().heapBytes();
-                    ConfigLimits.READ.check(bytes);
-                }
-            }
-            return snapshots;
-        });
+        return ranges.build();
+    }
+
+    private static KeyRange keyOf(DocumentId id) {
+        return DocumentScope.of(id).range();
     }
 
     /** Fails unless the caller may change the documents, so that no content is parsed for others. */
     CompletionStage<?> authorizeEdits(Caller caller, List<DocumentId> ids) {
         TxnRequest.Builder writes = TxnRequest.newBuilder();
         ids.forEach(id -> writes.addSuccessBuilder().getRequestPutBuilder().setKey(ConfigKeys.documentKey(id)));
-        Need need = Need.of(writes.build());
-        // Only a refusal goes through the replica, which audits it. An allowed request must not count twice toward a
-        // rate limit.
-        return ids.isEmpty() || replica.allows(caller, need)
+        return ids.isEmpty()
                 ? CompletableFuture.completedFuture(true)
-                : replica.read(caller, need, Freshness.LOCAL, Length.SHORT, store -> true);
+                : replica.require(caller, Need.of(writes.build()));
     }
 
-    /** Prepares a change. One that writes nothing needs the same permissions as one that does. */
+    /** Prepares a change. One that writes nothing, or fails, needs the same permissions as one that succeeds. */
     CompletionStage<ConfigChange> prepare(EditRequest edit, Function<EditContext, ConfigChange> changeFactory) {
-        return loadContext(edit).thenApply(changeFactory).thenCompose(change -> {
-            if (!change.isUnchanged()) {
-                trimmer.beforeAdd(change.version());
-                return CompletableFuture.completedFuture(change);
-            }
-            TxnRequest.Builder writes = TxnRequest.newBuilder();
-            change.addWritesTo(writes);
-            return replica.read(edit.caller(), Need.of(writes.build()), Freshness.LOCAL, Length.SHORT, store -> change);
-        });
+        return authorizeEdits(edit.caller(), List.of(edit.id()))
+                .thenCompose(allowed -> loadContext(edit))
+                .thenApply(context -> {
+                    ConfigChange change = changeFactory.apply(context);
+                    if (!change.isUnchanged()) {
+                        trimmer.beforeAdd(change.version());
+                    }
+                    return change;
+                });
     }
 
     private CompletionStage<EditContext> loadContext(EditRequest edit) {
@@ -133,10 +163,11 @@ final class DocumentStore {
                     replica.user(edit.caller()),
                     ConfigClient.stripPort(edit.caller().address()),
                     edit.comment());
+            Document document = firstDocument(id, found).document();
             return new EditContext(
                     id,
-                    firstDocument(id, found).document(),
-                    storeState(id, found, store.restoredRevision()),
+                    document,
+                    storeState(id, document, found, store.restoredRevision()),
                     author,
                     edit.expectedVersion());
         });
@@ -146,7 +177,8 @@ final class DocumentStore {
      * Every version takes a revision, so none that was lost in a restore has a number above the restored revision. Members of
      * the previous release would delete the history after a jump; a cluster that follows the clock has none.
      */
-    private EditContext.StoreState storeState(DocumentId id, TxnResponse found, long restored) {
+    private EditContext.StoreState storeState(
+            DocumentId id, @Nullable Document published, TxnResponse found, long restored) {
         List<KeyValue> document = found.getResponses(0).getResponseRange().getKvsList();
         List<Long> numbers = found.getResponses(1).getResponseRange().getKvsList().stream()
                 .map(entry -> versionNumber(id, entry))
@@ -161,6 +193,13 @@ final class DocumentStore {
             if (number > highest && (number <= MAX_VERSION_NUMBER || number == highest + 1)) {
                 highest = number;
             }
+        }
+        if (published != null) {
+            // A document that was written directly has versions that the history lacks.
+            long newest = Math.max(
+                    published.current().number(),
+                    published.grayRelease().map(DocumentVersion::number).orElse(0L));
+            highest = newest <= MAX_VERSION_NUMBER ? Math.max(highest, newest) : highest;
         }
         return new EditContext.StoreState(
                 document.isEmpty() ? 0 : document.get(0).getModRevision(),

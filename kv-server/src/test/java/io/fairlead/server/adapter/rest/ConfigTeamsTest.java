@@ -1,0 +1,300 @@
+package io.fairlead.server.adapter.rest;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.HttpTester.Events;
+import io.fairlead.server.Teams;
+import io.fairlead.server.TestMember;
+import io.fairlead.server.api.http.BasicAuthenticator;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Two teams, a read-only user and anonymous callers share the config center. */
+@Tag("extended")
+class ConfigTeamsTest {
+    private static final String DOCUMENTS = "/config/v1/documents/";
+    private static final Map<String, String> TOKENS = new HashMap<>();
+
+    private static TestMember member;
+    private static HttpTester http;
+    private static Teams teams;
+
+    @BeforeAll
+    static void start() throws IOException {
+        member = new TestMember("--bcrypt-cost=4");
+        http = new HttpTester(member.port());
+        teams = Teams.enable(http);
+        user("orders", "write document orders*");
+        user("billing", "write document billing*");
+        user("reader", "read document orders.yml");
+        user("stranger");
+        publish("application.yml", "shared: 1");
+        publish("orders.yml", "pool: 1");
+        publish("billing.yml", "secret: 1");
+        publish("billing.yml?namespace=hidden", "secret: 2");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        member.close();
+    }
+
+    private static void user(String name, String... grants) {
+        TOKENS.put(name, teams.user(name, grants).token(name, name));
+    }
+
+    private static String[] header(String user) {
+        return Teams.bearer(requireNonNull(TOKENS.get(user)));
+    }
+
+    private static Answer as(String user, String method, String path, String body) {
+        return http.send(method, path, body, header(user));
+    }
+
+    private static Answer get(String user, String path) {
+        return as(user, "GET", path, "");
+    }
+
+    private static JsonNode publish(String document, String content) {
+        return teams.call("PUT", DOCUMENTS + document, content).json();
+    }
+
+    private static List<String> documents(Answer list) {
+        assertThat(list.status()).as(list.body()).isEqualTo(200);
+        return list.json().findValuesAsText("document");
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+    }
+
+    private static String keyValue(String key, String value) {
+        return "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value));
+    }
+
+    private static String stored(String key) {
+        JsonNode found = teams.call("POST", "/v3/kv/range", "{\"key\":\"%s\"}".formatted(base64(key)))
+                .json();
+        return new String(Base64.getDecoder().decode(found.at("/kvs/0/value").asText()), UTF_8);
+    }
+
+    @Test
+    void lists_contain_only_readable_documents_and_namespaces() {
+        long revision = publish("orders-listed.yml", "a: 1").get("revision").asLong();
+
+        assertThat(documents(get("billing", "/config/v1/documents"))).containsExactly("billing.yml");
+        assertThat(documents(get("reader", "/config/v1/documents"))).containsExactly("orders.yml");
+        assertThat(documents(get("stranger", "/config/v1/documents"))).isEmpty();
+        assertThat(documents(get("orders", "/config/v1/documents?revision=" + (revision - 1))))
+                .contains("orders.yml")
+                .doesNotContain("orders-listed.yml", "billing.yml");
+        assertThat(get("billing", "/config/v1/namespaces").json().get("namespaces"))
+                .hasToString("[\"public\"]");
+        assertThat(get("stranger", "/config/v1/namespaces").json().get("namespaces"))
+                .isEmpty();
+    }
+
+    @Test
+    void a_list_of_several_pages_covers_every_grant() {
+        user("paged", "read document a* pages", "read document c pages", "read document e* pages");
+        for (String name : List.of("a1", "a2", "a3", "b", "c", "c2", "e1", "e2", "f")) {
+            publish(name + "?namespace=pages", "x".repeat(100_000));
+        }
+
+        assertThat(documents(get("paged", "/config/v1/documents?namespace=pages")))
+                .containsExactly("a1", "a2", "a3", "c", "e1", "e2");
+    }
+
+    @Test
+    void one_write_grant_on_a_document_allows_every_edit() {
+        user("single", "write document single.txt");
+        String path = DOCUMENTS + "single.txt";
+
+        assertThat(List.of(
+                        as("single", "PUT", path, "1"),
+                        as("single", "PUT", path, "2"),
+                        get("single", path + "/diff"),
+                        as("single", "POST", path + "/rollback?to=1", ""),
+                        as("single", "PUT", path + "/gray?percent=5", "3"),
+                        as("single", "DELETE", path + "/gray", ""),
+                        as("single", "PUT", path + "/gray?percent=5", "4"),
+                        as("single", "POST", path + "/gray/promote", ""),
+                        as(
+                                "single",
+                                "POST",
+                                "/registry/v1/releases",
+                                "{\"documents\":[{\"name\":\"single.txt\",\"content\":\"5\",\"type\":\"text\"}]}"),
+                        as("single", "DELETE", path + "?user=root&author=root", "")))
+                .allSatisfy(
+                        answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(200));
+        assertThat(get("single", path + "/history").json().findValuesAsText("user"))
+                .hasSize(9)
+                .containsOnly("single");
+    }
+
+    @Test
+    void a_refusal_does_not_depend_on_whether_the_document_exists() {
+        for (String read : List.of("", "/history", "/history/1", "/readers")) {
+            assertThat(get("reader", DOCUMENTS + "orders.yml" + read).status())
+                    .as(read)
+                    .isEqualTo(200);
+        }
+        for (String read : List.of("", "?known=1&wait=1m", "/events", "/history", "/history/1", "/diff", "/readers")) {
+            Answer existing = get("orders", DOCUMENTS + "billing.yml" + read);
+            assertThat(existing.status()).as(read).isEqualTo(403);
+            assertThat(get("orders", DOCUMENTS + "billing-missing.yml" + read).body())
+                    .isEqualTo(existing.body());
+        }
+        for (String user : List.of("reader", "billing")) {
+            assertThat(List.of(
+                            as(user, "DELETE", DOCUMENTS + "orders.yml?known=99", ""),
+                            as(user, "DELETE", DOCUMENTS + "orders.yml/gray", ""),
+                            as(user, "POST", DOCUMENTS + "orders.yml/gray/promote", ""),
+                            as(user, "POST", DOCUMENTS + "orders.yml/rollback?to=99", "")))
+                    .extracting(Answer::status)
+                    .containsOnly(403);
+        }
+    }
+
+    @Test
+    void an_event_stream_follows_the_current_permissions() throws Exception {
+        user("watcher", "read document a live");
+        teams.role("second", "read document b live");
+        String membership = "{\"name\":\"watcher\",\"role\":\"%s\"}";
+        try (Events events = http.events("/config/v1/events?namespace=live", header("watcher"))) {
+            assertThat(events.next().kind()).isEqualTo("ready");
+            publish("b?namespace=live", "1");
+            publish("a?namespace=live", "1");
+            assertThat(events.next().json().get("document").asText()).isEqualTo("a");
+            assertThat(teams.call("GET", DOCUMENTS + "a/readers?namespace=live", "")
+                            .body())
+                    .contains("\"watcher\"");
+            assertThat(teams.call("GET", DOCUMENTS + "b/readers?namespace=live", "")
+                            .body())
+                    .doesNotContain("\"watcher\"");
+
+            teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"watcher\",\"role\":\"second\"}");
+            teams.call("POST", "/v3/auth/user/revoke", membership.formatted("watcher"));
+            publish("a?namespace=live", "2");
+            publish("b?namespace=live", "2");
+            assertThat(events.next().json().get("document").asText()).isEqualTo("b");
+
+            teams.call("POST", "/v3/auth/user/revoke", membership.formatted("second"));
+            publish("b?namespace=live", "3");
+            assertThat(events.next().kind()).isEqualTo("end");
+        }
+    }
+
+    @Test
+    void a_long_poll_counts_as_a_watch_and_ends_with_its_token() throws Exception {
+        user("poller", "read document polled");
+        teams.call("POST", "/v3/kv/put", keyValue("@sys/limits/user/poller", "watches=1"));
+        publish("polled", "1");
+        String poll = DOCUMENTS + "polled?known=1&wait=1m";
+        CompletableFuture<Answer> waiting = CompletableFuture.supplyAsync(() -> get("poller", poll));
+        eventually(() -> assertThat(
+                        teams.call("GET", DOCUMENTS + "polled/readers", "").body())
+                .contains("\"poller\""));
+
+        assertThat(get("poller", poll).status()).isEqualTo(429);
+
+        teams.call("DELETE", "/auth/v1/tokens/poller", "");
+        publish("polled", "2");
+        assertThat(waiting.get(1, TimeUnit.MINUTES).status()).isEqualTo(401);
+    }
+
+    @Test
+    void spring_leaves_out_unreadable_documents_but_needs_one_of_its_own() {
+        user("shared", "read document application*");
+        assertThat(teams.call("GET", "/spring/orders,billing-default.properties", "")
+                        .body())
+                .contains("shared", "pool", "secret");
+
+        assertThat(get("orders", "/spring/orders,billing-default.properties").body())
+                .contains("pool")
+                .doesNotContain("shared", "secret");
+        assertThat(get("reader", "/spring/orders/prod").json().get("propertySources"))
+                .hasSize(1);
+        assertThat(get("shared", "/spring/application/default").body()).contains("shared");
+        for (String path :
+                List.of("billing/default", "missing/default", "billing,application/default", "billing-default.yml")) {
+            assertThat(get("orders", "/spring/" + path).status()).as(path).isEqualTo(403);
+            assertThat(get("shared", "/spring/" + path).status()).as(path).isEqualTo(403);
+        }
+    }
+
+    @Test
+    void spring_accepts_a_token_as_password_and_in_its_own_header() {
+        String path = "/spring/orders/default";
+        String token = requireNonNull(TOKENS.get("orders"));
+
+        assertThat(http.send("GET", path, "", "Authorization", BasicAuthenticator.basicHeader("any:" + token))
+                        .body())
+                .contains("pool");
+        assertThat(http.send("GET", path, "", "X-Config-Token", token).body()).contains("pool");
+    }
+
+    @Test
+    void an_anonymous_role_applies_only_to_its_protocol_and_without_credentials() {
+        assertThat(http.send("GET", "/spring/orders/default").status()).isEqualTo(401);
+        teams.anonymous("spring-config", "reader");
+
+        assertThat(http.send("GET", "/spring/orders/default").body()).contains("pool");
+        assertThat(http.send("GET", "/spring/billing/default").status()).isEqualTo(401);
+        assertThat(http.send("GET", "/spring/orders/default", "", "X-Config-Token", "wrong")
+                        .status())
+                .isEqualTo(401);
+        assertThat(http.send("GET", "/config/v1/documents").status()).isEqualTo(401);
+
+        teams.anonymous("http", "reader");
+        assertThat(documents(http.send("GET", "/config/v1/documents"))).containsExactly("orders.yml");
+        assertThat(http.send("GET", "/config/v1/events?namespace=hidden").status())
+                .isEqualTo(401);
+        assertThat(http.send("DELETE", DOCUMENTS + "orders.yml").status()).isEqualTo(401);
+    }
+
+    @Test
+    void the_etcd_api_cannot_forge_an_author_or_a_version() {
+        String document = "@sys/config/public/doc/DEFAULT_GROUP/orders-direct";
+        String history = "@sys/config/public/history/DEFAULT_GROUP/orders-direct/";
+        publish("orders-direct", "by root");
+        String byRoot = stored(document);
+        String own = byRoot.replace("\"user\":\"root\"", "\"user\":\"orders\"");
+        String version = stored(history + "0000000001");
+
+        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(history + "0000000001", version))
+                        .body())
+                .contains("only the root role may write the history");
+        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(document, byRoot.replace("by root", "forged")))
+                        .body())
+                .contains("must name its writer");
+        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(document, own)).body())
+                .contains("has a different version 1");
+        teams.call("POST", "/v3/lease/grant", "{\"ID\":\"%d\",\"TTL\":600}".formatted(0x1000000000L));
+        String campaign = "{\"name\":\"%s\",\"lease\":\"%d\",\"value\":\"%s\"}"
+                .formatted(base64(history.substring(0, history.length() - 1)), 0x1000000000L, base64(version));
+        assertThat(as("orders", "POST", "/v3/election/campaign", campaign).body())
+                .contains("permission denied");
+
+        String next = own.replace("\"number\":1", "\"number\":2");
+        assertThat(as("orders", "POST", "/v3/kv/put", keyValue(document, next)).status())
+                .isEqualTo(200);
+        assertThat(publish("orders-direct", "by root again").get("version").asLong())
+                .isEqualTo(3);
+    }
+}
