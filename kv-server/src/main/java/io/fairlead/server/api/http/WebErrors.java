@@ -40,7 +40,7 @@ public final class WebErrors {
             return of(status, exceeded.getMessage());
         }
         if (cause instanceof AuthException denied) {
-            return denied(denied.reason());
+            return denied(denied.reason(), denied.reason().message());
         }
         if (cause instanceof RefusedException refused) {
             return refused(refused);
@@ -55,17 +55,23 @@ public final class WebErrors {
         return of(500, "internal error: " + cause);
     }
 
-    private static WebResponse denied(KvError reason) {
+    private static WebResponse denied(KvError reason, String message) {
         return reason == KvError.PERMISSION_DENIED
-                ? of(403, "permission denied: the user lacks the required permission")
-                : of(401, "authentication required: " + reason.message())
+                ? of(
+                        403,
+                        "permission denied: "
+                                + (message.equals(reason.message())
+                                        ? "the user lacks the required permission"
+                                        : message))
+                : of(401, "authentication required: " + message)
                         .withHeader("www-authenticate", "Basic realm=\"fairlead\", charset=\"UTF-8\"");
     }
 
     private static WebResponse refused(RefusedException failure) {
         KvError reason = failure.reason();
         return switch (reason) {
-            case PERMISSION_DENIED, INVALID_AUTH_TOKEN, USER_EMPTY, AUTH_OLD_REVISION, AUTH_FAILED -> denied(reason);
+            case PERMISSION_DENIED, INVALID_AUTH_TOKEN, USER_EMPTY, AUTH_OLD_REVISION, AUTH_FAILED ->
+                denied(reason, String.valueOf(failure.getMessage()));
             case COMPACTED -> of(410, "the requested history has been compacted: " + failure.getMessage());
             case ITEM_TOO_LARGE -> of(413, String.valueOf(failure.getMessage()));
             case CAPACITY_EXCEEDED -> of(507, String.valueOf(failure.getMessage()));

@@ -6,6 +6,7 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
@@ -92,18 +93,38 @@ final class InstanceWriter {
             Function<StoredInstance, @Nullable Instance> update) {
         return run(key, fencingToken, stored -> {
             Instance after = update.apply(stored);
-            if (after == null) {
-                return confirmUnchanged(caller, stored, UpdateResult.NONE);
-            }
-            long lease = leaseFor(stored, after);
-            if (lease == 0 || lease != stored.lease() || kind == Kind.CHANGE) {
-                return put(caller, kind, fencingToken, stored, after, lease);
-            }
-            return replica.renew(caller, Need.writing(key.range()), lease)
-                    .thenCompose(seconds -> seconds > 0
-                            ? put(caller, kind, fencingToken, stored, after, lease)
-                            : read(caller, key).thenApply(expired -> Optional.empty()));
+            return after == null
+                    ? confirmUnchanged(caller, stored, UpdateResult.NONE)
+                    : authorizeAliases(caller, stored, after)
+                            .thenCompose(allowed -> renewAndPut(caller, kind, fencingToken, stored, after));
         });
+    }
+
+    /** Fails if the new record claims an {@link Alias} that the caller has no permission for. */
+    CompletionStage<?> authorizeAliases(Caller caller, StoredInstance stored, Instance after) {
+        Alias alias = Alias.firstForbidden(replica.rights(caller), stored.instance(), after)
+                .orElse(null);
+        if (alias == null) {
+            return completedFuture(true);
+        }
+        Need refused = new Need.OnRange(alias.range(), (rights, attached) -> false);
+        return replica.require(caller, refused).exceptionally(failure -> {
+            throw Failures.unwrap(failure) instanceof AuthException denied
+                    ? RefusedException.of(denied.reason(), alias.refusal())
+                    : new CompletionException(Failures.unwrap(failure));
+        });
+    }
+
+    private CompletionStage<Optional<UpdateResult>> renewAndPut(
+            Caller caller, Kind kind, @Nullable FencingToken fencingToken, StoredInstance stored, Instance after) {
+        long lease = leaseFor(stored, after);
+        if (lease == 0 || lease != stored.lease() || kind == Kind.CHANGE) {
+            return put(caller, kind, fencingToken, stored, after, lease);
+        }
+        return replica.renew(caller, Need.writing(stored.key().range()), lease)
+                .thenCompose(seconds -> seconds > 0
+                        ? put(caller, kind, fencingToken, stored, after, lease)
+                        : read(caller, stored.key()).thenApply(expired -> Optional.empty()));
     }
 
     private CompletionStage<Optional<UpdateResult>> put(

@@ -73,6 +73,7 @@ public final class Registry {
         this.heartbeats = new HeartbeatBatcher(replica, worker);
         this.connectionCounts = new ConnectionCountStore(replica);
         this.loadBalancer = new LoadBalancer(connectionCounts::connections);
+        DirectRegistryWrites.install(replica);
         new SelfPreservationFlag(replica, selfPreservation, worker).start();
         new OverrideRetention(replica, cache, worker, rules.overrideRetention()).start();
     }
@@ -265,11 +266,13 @@ public final class Registry {
      */
     public CompletionStage<@Nullable InstanceChange> prepare(
             Caller caller, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writer.read(caller, key).thenApply(stored -> {
+        return writer.read(caller, key).thenCompose(stored -> {
             Instance after = updateFunction(caller, reason, change).apply(stored);
             return after == null
-                    ? null
-                    : new InstanceChange(stored, after, stored.lease(), writer.separatesOverrides(stored));
+                    ? CompletableFuture.completedFuture(null)
+                    : writer.authorizeAliases(caller, stored, after)
+                            .thenApply(allowed -> new InstanceChange(
+                                    stored, after, stored.lease(), writer.separatesOverrides(stored)));
         });
     }
 
@@ -330,9 +333,7 @@ public final class Registry {
     }
 
     private ChangeInfo change(Caller caller, String reason) {
-        String user = replica.user(caller);
-        return new ChangeInfo(
-                clock.millis(), reason, user.isEmpty() ? caller.address() : user + " at " + caller.address());
+        return ChangeInfo.of(clock.millis(), reason, replica.user(caller), caller.address());
     }
 
     /** Makes a write, and completes when {@link #snapshot} has it. */

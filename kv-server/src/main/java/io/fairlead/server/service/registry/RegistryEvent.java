@@ -29,7 +29,7 @@ public record RegistryEvent(
         LEFT
     }
 
-    /** The prefix of the last change's reason if an instance was removed explicitly instead of expiring. */
+    /** The prefix of the last change's reason once an instance has been removed. */
     static final String DEREGISTRATION_PREFIX = "left: ";
 
     /**
@@ -49,9 +49,13 @@ public record RegistryEvent(
         }
         long atMillis = millis.getAsLong();
         RegisteredInstance last = before;
-        if (event.getType() != Event.EventType.DELETE) {
-            ChangeInfo change =
-                    new ChangeInfo(atMillis, DEREGISTRATION_PREFIX + "overwritten by a malformed record", "");
+        boolean isDeleted = event.getType() == Event.EventType.DELETE;
+        if (!isDeleted || !before.instance().change().why().startsWith(DEREGISTRATION_PREFIX)) {
+            // The store does not record who did this, and it was not the author of the last change.
+            String why = !isDeleted
+                    ? "overwritten by a malformed record"
+                    : before.lease() == 0 ? "deleted through the etcd API" : "heartbeat TTL expired";
+            ChangeInfo change = new ChangeInfo(atMillis, DEREGISTRATION_PREFIX + why, "");
             last = new RegisteredInstance(
                     before.instance().toBuilder().change(change).build(), before.lease(), before.revision());
         }
@@ -61,11 +65,8 @@ public record RegistryEvent(
     /** The human-readable reason for the event. */
     public String reason() {
         String last = instance.instance().change().why();
-        if (kind != Kind.LEFT) {
-            return last;
-        }
-        return last.startsWith(DEREGISTRATION_PREFIX)
+        return kind == Kind.LEFT && last.startsWith(DEREGISTRATION_PREFIX)
                 ? last.substring(DEREGISTRATION_PREFIX.length())
-                : "heartbeat TTL expired";
+                : last;
     }
 }
