@@ -1,11 +1,13 @@
 package io.fairlead.server.adapter.eureka;
 
 import io.fairlead.server.api.http.BodySource;
+import io.fairlead.server.service.registry.Alias;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
+import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -93,7 +95,14 @@ record Applications(String version, String hash, List<Application> applications)
     private static Stream<Service> visibleServices(RegistrySnapshot directory) {
         return directory.services().stream()
                 .filter(service ->
-                        isVisible(service.key().namespace(), service.key().group()));
+                        isVisible(service.key().namespace(), service.key().group()))
+                .filter(service -> !isMistakenForAnother(service.key().service(), directory));
+    }
+
+    /** Clients would add the instances of such a service to those of the other. */
+    private static boolean isMistakenForAnother(String name, RegistrySnapshot directory) {
+        String folded = Alias.folded(name);
+        return !folded.equals(name) && directory.find(ServiceKey.of(folded)) != null;
     }
 
     static boolean isVisible(String namespace, String group) {

@@ -1,11 +1,14 @@
 package io.fairlead.server.adapter.eureka;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -15,6 +18,7 @@ import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,13 +29,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves registry queries from this member's in-memory snapshot.
+ * Serves registry queries from this member's in-memory snapshot. Lists have what the caller may read.
  *
  * <p><b>Threads:</b> any.
  */
 final class EurekaQueryHandler {
-    private static final KeyRange ALL = InstanceKey.ofNamespace(InstanceKey.DEFAULT_NAMESPACE);
+    private static final KeyRange ALL = InstanceKey.ofGroup(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP);
     private static final long MAP_ENTRY_BYTES = 48;
+    private static final long USER_CACHE_BYTES = 256;
     private static final long SCAN_COST_BYTES = 64 << 10;
     private static final Duration FULL_MAX_AGE = Duration.ofDays(1);
     private static final Duration DELTA_MAX_AGE = Duration.ofSeconds(30);
@@ -39,15 +44,27 @@ final class EurekaQueryHandler {
     /** Twice the longest time that Netflix's client waits between two fetches by default. */
     private static final Duration FULL_FETCHES_AFTER_RESTORE = Duration.ofMinutes(10);
 
+    private final Replica replica;
     private final Registry registry;
     private final Clock clock;
     private final MemoryBudget memory;
     private final RecentChanges recent;
-    private final Map<ResponseFormat, SharedResponseCache> all = new ConcurrentHashMap<>();
-    private final Map<ResponseFormat, SharedResponseCache> deltaCaches = new ConcurrentHashMap<>();
+    private final Map<CacheKey, SharedResponseCache> sharedCaches = new ConcurrentHashMap<>();
+    private final BudgetedCache<CacheKey, SharedResponseCache> userCaches;
+    private final BudgetedCache<Object, SharedResponseCache.Built> userResponses;
 
-    EurekaQueryHandler(Registry registry, Clock clock, MemoryBudget memory) {
-        this.memory = memory;
+    /** What a cached response depends on, apart from the registry. The user is empty for those who may read all. */
+    private record CacheKey(boolean isDelta, ResponseFormat format, String user, long authRevision) {
+        Duration maxAge() {
+            return isDelta ? DELTA_MAX_AGE : FULL_MAX_AGE;
+        }
+    }
+
+    EurekaQueryHandler(Replica replica, Registry registry, Clock clock) {
+        this.replica = replica;
+        this.memory = replica.memory();
+        this.userCaches = new BudgetedCache<>(memory);
+        this.userResponses = new BudgetedCache<>(memory);
         this.registry = registry;
         this.clock = clock;
         this.recent = new RecentChanges(clock, memory);
@@ -60,16 +77,16 @@ final class EurekaQueryHandler {
 
     /** Answers a request that visits all instances, which is too slow for an event loop. */
     private CompletionStage<WebResponse> scan(WebRequest request, Function<RegistrySnapshot, WebResponse> responder) {
-        return directory(request, ALL)
+        return registry.list(request.caller(), ALL, Freshness.LOCAL)
                 .thenCompose(directory -> WorkerPools.costly(SCAN_COST_BYTES, () -> responder.apply(directory)));
     }
 
     CompletionStage<WebResponse> allApplications(WebRequest request) {
-        return cachedResponse(request, all, FULL_MAX_AGE, Applications::all);
+        return cachedResponse(request, false, Applications::all);
     }
 
     CompletionStage<WebResponse> applicationsDelta(WebRequest request) {
-        return cachedResponse(request, deltaCaches, DELTA_MAX_AGE, this::buildDelta);
+        return cachedResponse(request, true, this::buildDelta);
     }
 
     /** No delta describes what a restore has undone, and the hash only counts instances, so it may not differ by itself. */
@@ -81,19 +98,37 @@ final class EurekaQueryHandler {
     }
 
     private CompletionStage<WebResponse> cachedResponse(
-            WebRequest request,
-            Map<ResponseFormat, SharedResponseCache> caches,
-            Duration maxAge,
-            Function<RegistrySnapshot, Applications> builder) {
+            WebRequest request, boolean isDelta, Function<RegistrySnapshot, Applications> builder) {
         ResponseFormat format = ResponseFormat.of(request);
-        return directory(request, ALL)
-                .thenCompose(directory -> caches.computeIfAbsent(format, any -> new SharedResponseCache(maxAge, memory))
+        return registry.list(request.caller(), ALL, Freshness.LOCAL)
+                .thenCompose(directory -> cacheFor(isDelta, format, directory.filteredBy())
                         .get(directory.revision(), () -> {
                             Applications applications = builder.apply(directory);
                             return SharedBody.render(() -> format.source(applications::write), memory);
                         }))
                 .thenApply(body -> format.response(body.forClient(
                         request.headers().find("accept-encoding").orElse("").contains("gzip"))));
+    }
+
+    private SharedResponseCache cacheFor(boolean isDelta, ResponseFormat format, @Nullable Rights filter) {
+        return filter == null
+                ? sharedCaches.computeIfAbsent(
+                        new CacheKey(isDelta, format, "", 0), key -> new SharedResponseCache(key.maxAge(), memory))
+                : userCache(new CacheKey(isDelta, format, filter.user(), filter.revision()));
+    }
+
+    /** The clients of a team have the same user, so they share responses too. */
+    private synchronized SharedResponseCache userCache(CacheKey key) {
+        if (recent.notePermissions(key.authRevision)) {
+            userCaches.clear();
+            userResponses.clear();
+        }
+        SharedResponseCache cache = userCaches.get(key);
+        if (cache == null) {
+            cache = new SharedResponseCache(key.maxAge(), userResponses, key);
+            userCaches.put(key, cache, USER_CACHE_BYTES + 2L * key.user.length());
+        }
+        return cache;
     }
 
     CompletionStage<WebResponse> application(WebRequest request) {
@@ -110,11 +145,17 @@ final class EurekaQueryHandler {
 
     CompletionStage<WebResponse> instance(WebRequest request) {
         InstanceKey key = EurekaRoutes.instanceKey(request);
-        return directory(request, KeyRange.of(key.storeKeyBytes()))
+        return directory(request, key.range())
                 .thenApply(directory -> instanceResponse(request, directory.find(key), key.id()));
     }
 
+    /** An ID is unique only within an application, and an instance must not displace another team's by taking it. */
     CompletionStage<WebResponse> instanceById(WebRequest request) {
+        Rights rights = replica.rights(request.caller());
+        Comparator<RegisteredInstance> ownThenOldest = Comparator.comparing((RegisteredInstance one) ->
+                        !rights.mayWrite(one.instance().key().range()))
+                .thenComparing(one -> one.instance().registeredMillis() <= 0)
+                .thenComparingLong(one -> one.instance().registeredMillis());
         String id = request.parameter("id");
         return scan(
                 request,
@@ -122,7 +163,7 @@ final class EurekaQueryHandler {
                         request,
                         Applications.visibleInstances(directory)
                                 .filter(one -> one.instance().id().equals(id))
-                                .findFirst()
+                                .min(ownThenOldest)
                                 .orElse(null),
                         id));
     }

@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.eureka;
 
-import io.fairlead.kv.KeyRange;
 import io.fairlead.server.eureka.EurekaRules;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -44,8 +43,7 @@ final class EurekaRegistrar {
 
     /** Finds an instance in this member's snapshot; null if it is absent. */
     CompletionStage<@Nullable RegisteredInstance> find(Caller caller, InstanceKey key) {
-        return registry.snapshot(caller, KeyRange.of(key.storeKeyBytes()), Freshness.LOCAL)
-                .thenApply(directory -> directory.find(key));
+        return registry.snapshot(caller, key.range(), Freshness.LOCAL).thenApply(directory -> directory.find(key));
     }
 
     /** Registers an instance. A registration that arrives after a newer one is only treated as a heartbeat. */
@@ -98,16 +96,19 @@ final class EurekaRegistrar {
      *     is {@code UNKNOWN}
      */
     CompletionStage<Boolean> renew(Caller caller, InstanceKey key, long dirtyMillis) {
-        return find(caller, key).thenCompose(known -> {
-            if (known != null) {
-                long knownMillis = EurekaMetadata.get(known.instance(), EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
-                boolean isOutdated = knownMillis != NO_TIMESTAMP && dirtyMillis > knownMillis;
-                if (isOutdated || InstanceInfoJson.status(known.instance()) == InstanceStatus.UNKNOWN) {
-                    return CompletableFuture.completedFuture(false);
-                }
-            }
-            return registry.renew(caller, key);
-        });
+        return registry.authorizeWrite(caller, key)
+                .thenCompose(allowed -> find(caller, key))
+                .thenCompose(known -> {
+                    if (known != null) {
+                        long knownMillis =
+                                EurekaMetadata.get(known.instance(), EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
+                        boolean isOutdated = knownMillis != NO_TIMESTAMP && dirtyMillis > knownMillis;
+                        if (isOutdated || InstanceInfoJson.status(known.instance()) == InstanceStatus.UNKNOWN) {
+                            return CompletableFuture.completedFuture(false);
+                        }
+                    }
+                    return registry.renew(caller, key);
+                });
     }
 
     CompletionStage<Boolean> cancel(Caller caller, InstanceKey key) {

@@ -42,7 +42,7 @@ public final class EurekaRoutes {
     public EurekaRoutes(Replica replica, Registry registry, Clock clock, EurekaRules rules) {
         this.replica = replica;
         this.registrations = new EurekaRegistrar(registry, rules);
-        this.queries = new EurekaQueryHandler(registry, clock, replica.memory());
+        this.queries = new EurekaQueryHandler(replica, registry, clock);
         this.replicationHandler = new ReplicationBatchHandler(registrations, replica.memory());
         this.replicator = new EurekaReplicator(rules.peers(), registrations, replica.memory());
     }
@@ -112,7 +112,7 @@ public final class EurekaRoutes {
     private CompletionStage<Instance> parseInstance(WebRequest request) {
         KeyRange application = EurekaBodyParser.orBadRequest(() -> InstanceKey.ofService(
                 InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, request.parameter("app")));
-        Need mayWriteAll = (rights, attached) -> rights.mayWrite(application);
+        Need mayWriteAll = Need.writing(application);
         int size = request.body().plain().length;
         Supplier<CompletionStage<Instance>> parse = () -> EurekaBodyParser.run(size, () -> {
             EurekaLimits.REGISTRATION.check(size);

@@ -2,10 +2,10 @@ package io.fairlead.server.adapter.eureka;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.service.registry.Alias;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -51,15 +51,16 @@ final class InstanceInfoJson {
         return isOutOfService ? InstanceStatus.OUT_OF_SERVICE : status;
     }
 
-    /** The VIP address, or several separated by commas. */
+    /** The VIP address, or several separated by commas. A comma in a service's name must not make it a list. */
     private static String vip(Instance instance) {
-        return EurekaMetadata.get(instance, EurekaMetadata.VIP, instance.service());
+        return EurekaMetadata.get(
+                instance, EurekaMetadata.VIP, instance.service().replace(",", "%2C"));
     }
 
     /** Whether the given field, the VIP or the secure VIP address, contains the name. */
     static boolean hasVipAddress(String name, Instance instance, String field) {
         String names = field.equals(EurekaMetadata.VIP) ? vip(instance) : EurekaMetadata.get(instance, field, "");
-        return Arrays.stream(names.split(",", -1)).anyMatch(each -> each.strip().equalsIgnoreCase(name));
+        return Alias.namesIn(names).anyMatch(name.toLowerCase(Locale.ROOT)::equals);
     }
 
     /** {@code MODIFIED} if the instance has changed since it registered, otherwise {@code ADDED}. */

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.eureka;
 
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -34,6 +35,9 @@ final class RecentChanges {
 
     /** Until this time, a delta lacks a removal for which there was no memory. */
     private long incompleteUntilNanos = System.nanoTime();
+
+    private long authRevision = -1;
+    private long permissionsChangedNanos = System.nanoTime();
 
     /** {@code removed} is the last state of a removed instance; null after any other change. */
     private record Change(long atNanos, @Nullable RegisteredInstance removed, long bytes) {}
@@ -125,17 +129,42 @@ final class RecentChanges {
         return System.nanoTime() - incompleteUntilNanos >= 0;
     }
 
+    /**
+     * Notes the auth revision of a filtered request. A new one counts as a change of all instances of filtered views.
+     *
+     * @return whether it is new
+     */
+    synchronized boolean notePermissions(long revision) {
+        if (revision <= authRevision) {
+            return false;
+        }
+        authRevision = revision;
+        permissionsChangedNanos = System.nanoTime();
+        return true;
+    }
+
+    private synchronized boolean havePermissionsChanged() {
+        return System.nanoTime() - permissionsChangedNanos <= TimeUnit.MILLISECONDS.toNanos(RETENTION_MILLIS);
+    }
+
     /** Returns each changed instance in its current state, and each removed instance in its last state. */
     Collection<InstanceDelta> delta(RegistrySnapshot directory) {
+        Rights rights = directory.filteredBy();
+        // The hash only counts instances, so it misses a permission that was exchanged for another. A client that gets
+        // all that it may read now has too many if it has lost any, and then fetches the full list.
+        boolean includesAll = rights != null && havePermissionsChanged();
         long now = clock.millis();
         Map<InstanceKey, Change> recorded = copy();
         List<InstanceDelta> changes = new ArrayList<>();
         Applications.visibleInstances(directory)
-                .filter(one -> one.instance().change().atMillis() >= now - RETENTION_MILLIS
+                .filter(one -> includesAll
+                        || one.instance().change().atMillis() >= now - RETENTION_MILLIS
                         || recorded.containsKey(one.instance().key()))
                 .forEach(one -> changes.add(InstanceDelta.of(one)));
         recorded.forEach((key, last) -> {
-            if (last.removed != null && directory.find(key) == null) {
+            if (last.removed != null
+                    && directory.find(key) == null
+                    && (rights == null || rights.mayRead(key.range()))) {
                 changes.add(new InstanceDelta(last.removed, ActionType.DELETED));
             }
         });

@@ -23,24 +23,30 @@ import org.jspecify.annotations.Nullable;
 final class SharedResponseCache {
     private static final int COOLDOWN_FACTOR = 9;
     private static final long MAX_COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final String KEY = "";
 
     private final long maxAgeNanos;
-    private final BudgetedCache<String, Built> cache;
+    private final BudgetedCache<Object, Built> cache;
+    private final Object key;
 
     private @Nullable Build running;
     private @Nullable Build next;
     private long cooldownEndNanos = System.nanoTime();
 
-    private record Built(long revision, long startNanos, SharedBody body) {}
+    record Built(long revision, long startNanos, SharedBody body) {}
 
     private record Build(
             long revision, Supplier<CompletionStage<SharedBody>> builder, CompletableFuture<SharedBody> result) {}
 
     /** Creates a cache whose response is valid for {@code maxAge} while the registry does not change. */
     SharedResponseCache(Duration maxAge, MemoryBudget memory) {
+        this(maxAge, new BudgetedCache<>(memory), "");
+    }
+
+    /** Creates a cache that keeps its response under a key of {@code cache}. */
+    SharedResponseCache(Duration maxAge, BudgetedCache<Object, Built> cache, Object key) {
         this.maxAgeNanos = maxAge.toNanos();
-        this.cache = new BudgetedCache<>(memory);
+        this.cache = cache;
+        this.key = key;
     }
 
     /**
@@ -49,7 +55,7 @@ final class SharedResponseCache {
      * @param builder builds the response for this revision, unless a newer one is requested before the build starts
      */
     synchronized CompletionStage<SharedBody> get(long minRevision, Supplier<CompletionStage<SharedBody>> builder) {
-        Built built = cache.get(KEY);
+        Built built = cache.get(key);
         if (built != null && built.revision >= minRevision && System.nanoTime() - built.startNanos < maxAgeNanos) {
             return completedFuture(built.body);
         }
@@ -90,13 +96,13 @@ final class SharedResponseCache {
         Build build = requireNonNull(next);
         running = build;
         next = null;
-        cache.remove(KEY);
+        cache.remove(key);
         return build;
     }
 
     private synchronized void onBuilt(Build build, long startNanos, @Nullable SharedBody body) {
         if (body != null) {
-            cache.put(KEY, new Built(build.revision, startNanos, body), body.bytes());
+            cache.put(key, new Built(build.revision, startNanos, body), body.bytes());
         }
         long now = System.nanoTime();
         cooldownEndNanos = now + Math.min(COOLDOWN_FACTOR * (now - startNanos), MAX_COOLDOWN_NANOS);
