@@ -26,6 +26,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -181,6 +182,14 @@ public final class TestMember implements AutoCloseable {
     /** Opens a call in which both sides send any number of messages. */
     public <Q, A> Stream<Q, A> stream(MethodDescriptor<Q, A> method) {
         return new Stream<>(channel.newCall(method, CallOptions.DEFAULT));
+    }
+
+    /** Opens a streaming call with a token. */
+    public <Q, A> Stream<Q, A> stream(MethodDescriptor<Q, A> method, String token) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        return new Stream<>(
+                MetadataUtils.newAttachHeadersInterceptor(headers).interceptCall(method, CallOptions.DEFAULT, channel));
     }
 
     /** Bytes of a text. */

@@ -4,8 +4,8 @@ import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.dns.DnsRules;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -61,6 +61,12 @@ public final class DnsAdapter {
         @Override
         public String call() {
             return "dns";
+        }
+
+        /** A {@code --dns-user} that does not exist must not fall back to the anonymous role. */
+        @Override
+        public @Nullable Protocol protocol() {
+            return commonName.isEmpty() ? Protocol.DNS : null;
         }
 
         @Override
@@ -176,13 +182,15 @@ public final class DnsAdapter {
 
     /** The join does not block: a local read by a caller without a token completes synchronously. */
     private DnsZone zone(Caller caller) {
-        RegistrySnapshot snapshot = registry.snapshot(caller, InstanceKey.all(), Freshness.LOCAL)
+        RegistrySnapshot snapshot = registry.list(caller, InstanceKey.all(), Freshness.LOCAL)
                 .toCompletableFuture()
                 .join();
         long start = System.nanoTime();
         DnsZone current = zone;
-        if (current == null || (current.names().snapshot() != snapshot && start - nextBuildNanos >= 0)) {
-            current = new DnsZone(new DomainNameIndex(snapshot));
+        if (current == null
+                || !current.snapshot().isFilteredLike(snapshot)
+                || (current.snapshot().unfiltered() != snapshot.unfiltered() && start - nextBuildNanos >= 0)) {
+            current = new DnsZone(snapshot);
             zone = current;
             long nanos = System.nanoTime() - start;
             nextBuildNanos = start + REBUILD_PAUSE_FACTOR * Math.max(0, nanos - QUICK_BUILD_NANOS);

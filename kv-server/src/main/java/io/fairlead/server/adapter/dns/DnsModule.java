@@ -23,7 +23,8 @@ public final class DnsModule implements AdapterModule {
             ValueType.TEXT,
             "",
             "User whose permissions apply to DNS queries, which carry no credentials. Used only when authentication"
-                    + " is enabled. With authentication and without this option, all DNS queries are refused.");
+                    + " is enabled. Without this option, the anonymous role of dns applies. If there is"
+                    + " none, all DNS queries are refused.");
 
     @Override
     public List<Option> options() {

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
+import io.fairlead.server.service.registry.ServiceKey;
 import io.fairlead.server.service.registry.WeightScaler;
 import io.netty.util.NetUtil;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToIntFunction;
@@ -63,17 +66,20 @@ final class DnsZone {
     /** RFC 2782: {@code _orders._tcp.public.fairlead}, and {@code _http._tcp.orders.public.fairlead}. */
     private static final Pattern WITH_PROTOCOL = Pattern.compile("_([^.]+)\\._(?:tcp|udp)\\.(.+)");
 
+    /** If a group and a service have the same name, these labels are taken as a protocol, and others as a service. */
+    private static final Set<String> PROTOCOLS = Set.of("http", "https", "grpc", "grpcs");
+
     private final DomainNameIndex names;
 
     /** The available instances of large services: one reference each, for as long as the snapshot is current. */
-    private final Map<Service, List<Instance>> availableInstances = new HashMap<>();
+    private final Map<ServiceKey, List<Instance>> availableInstances = new HashMap<>();
 
-    DnsZone(DomainNameIndex names) {
-        this.names = names;
+    DnsZone(RegistrySnapshot visible) {
+        this.names = new DomainNameIndex(visible);
     }
 
-    DomainNameIndex names() {
-        return names;
+    RegistrySnapshot snapshot() {
+        return names.snapshot();
     }
 
     /** Adds the records for a question. It stops once they exceed {@code maxBytes}, which truncates the response. */
@@ -118,15 +124,23 @@ final class DnsZone {
         if (!parts.matches()) {
             return names.find(name);
         }
-        Service service = names.find(parts.group(1) + "." + parts.group(2));
+        String label = parts.group(1);
+        Service named = names.find(label + "." + parts.group(2));
+        if (named != null && !named.key().service().equals(label)) {
+            named = null; // The service "http.orders" must not answer for _http._tcp.orders.
+        }
         // gRPC looks up load balancers under this name, and would mistake the instances for them.
-        return service != null || parts.group(1).equals("grpclb") ? service : names.find(parts.group(2));
+        if (label.equals("grpclb")) {
+            return names.find(parts.group(2)) == null ? named : null;
+        }
+        Service host = names.find(parts.group(2));
+        return named == null || (host != null && PROTOCOLS.contains(label)) ? host : named;
     }
 
     /** Orders the available instances randomly by weight, because most clients use the first record. */
     private List<Instance> weightedShuffle(Service service) {
         List<Instance> available = service.instances().size() > MAX_CANDIDATES
-                ? availableInstances.computeIfAbsent(service, DnsZone::available)
+                ? availableInstances.computeIfAbsent(service.key(), any -> available(service))
                 : available(service);
         int size = available.size();
         int first = DnsLimits.INSTANCES.isExceededBy(size)

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.xds;
 
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.adapter.xds.proto.Xds;
 import io.fairlead.server.auth.AuthException;
@@ -9,7 +10,9 @@ import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Requests;
 import io.fairlead.server.rpc.Responses;
@@ -27,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,9 @@ public final class XdsAdapter {
     /** After this many ticks without a leader, the member may be stale and fails its streams so that clients move. */
     private static final int MAX_LEADERLESS_TICKS = 50;
 
+    /** How often the permissions of idle streams are checked. They are also checked before every response. */
+    private static final int PERMISSION_CHECK_TICKS = 5;
+
     private static final int STREAM_BYTES = 2048;
     private static final long NACK_LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -50,7 +56,7 @@ public final class XdsAdapter {
             List.of(XdsResources.CLUSTER, XdsResources.ENDPOINTS, XdsResources.LISTENER);
 
     private final Registry registry;
-    private final BooleanSupplier hasLeader;
+    private final Replica replica;
     private final Worker worker;
     private final Set<ClientStream<?>> clients = new HashSet<>();
     private final MemoryBudget budget;
@@ -61,13 +67,14 @@ public final class XdsAdapter {
     private long generation;
     private boolean isTicking;
     private int leaderlessTicks;
+    private long ticks;
 
     /** Creates the adapter for a registry. {@code worker} is only its timer. */
-    public XdsAdapter(Registry registry, BooleanSupplier hasLeader, Worker worker, MemoryBudget budget) {
+    public XdsAdapter(Replica replica, Registry registry, Worker worker) {
         this.registry = registry;
-        this.hasLeader = hasLeader;
+        this.replica = replica;
         this.worker = worker;
-        this.budget = budget;
+        this.budget = replica.memory();
         cache = new BudgetedCache<>(budget);
     }
 
@@ -110,11 +117,16 @@ public final class XdsAdapter {
             return;
         }
         worker.schedule(TICK_NANOS, () -> execute(this::tick));
-        leaderlessTicks = hasLeader.getAsBoolean() ? 0 : leaderlessTicks + 1;
+        leaderlessTicks = replica.standing().hasLeader() ? 0 : leaderlessTicks + 1;
         if (leaderlessTicks > MAX_LEADERLESS_TICKS) {
             clients.forEach(
                     client -> client.responses.fail(new RpcError(Code.UNAVAILABLE, "this member has no leader")));
             return;
+        }
+        if (++ticks % PERMISSION_CHECK_TICKS == 0) {
+            clients.stream()
+                    .filter(client -> client.differsFromLast(replica.rights(client.caller)))
+                    .forEach(ClientStream::refresh);
         }
         var unused = registry.snapshot(Caller.SERVER, InstanceKey.all(), Freshness.LOCAL)
                 .thenAcceptAsync(
@@ -156,20 +168,27 @@ public final class XdsAdapter {
         private final Map<String, XdsSubscription> subscriptions = new ConcurrentHashMap<>();
         private final AtomicBoolean isRefreshing = new AtomicBoolean();
         private final MemoryBudget.Account memory = budget.open(MemoryBudget.Use.SUBSCRIPTIONS);
+        private final AtomicReference<@Nullable Runnable> endCount = new AtomicReference<>();
         private volatile boolean hasEnded;
 
         /** 0 until the first read. A stream that is not read must not keep a snapshot alive. */
         private volatile long lastGeneration;
 
+        /** Identifies the permissions that the last response was filtered by. Used only by the adapter's tasks. */
+        private long lastAuthRevision;
+
+        private String lastUser = "";
+        private boolean wasRoot;
+
         ClientStream(Caller caller, Responses responses, String onlyType) {
-            this.caller = caller;
+            this.caller = replica.ownerOf(caller);
             this.responses = responses;
             this.onlyType = onlyType;
         }
 
         /** Checks the permission before any request is read. */
         ClientStream<Q> open() {
-            var unused = registry.snapshot(caller, InstanceKey.all(), Freshness.LOCAL)
+            var unused = registry.list(caller, InstanceKey.all(), Freshness.LOCAL)
                     .whenComplete((any, failure) -> {
                         if (failure != null && Failures.unwrap(failure) instanceof AuthException denied) {
                             fail(denied);
@@ -177,6 +196,9 @@ public final class XdsAdapter {
                     });
             if (!hasEnded && !memory.tryReserve(STREAM_BYTES)) {
                 fail(memory.exceeded());
+            }
+            if (!hasEnded) {
+                countAsWatch();
             }
             if (!hasEnded) {
                 execute(() -> {
@@ -187,6 +209,20 @@ public final class XdsAdapter {
                 });
             }
             return this;
+        }
+
+        private void countAsWatch() {
+            try {
+                endCount.set(replica.countWatch(caller, InstanceKey.all()));
+            } catch (ReplicaException e) {
+                fail(e);
+            }
+        }
+
+        boolean differsFromLast(Rights rights) {
+            return rights.revision() != lastAuthRevision
+                    || !rights.user().equals(lastUser)
+                    || rights.isRoot() != wasRoot;
         }
 
         /** Runs on the connection's thread, so that requests cannot pile up. */
@@ -229,7 +265,7 @@ public final class XdsAdapter {
          */
         void refresh() {
             if (!hasEnded && isRefreshing.compareAndSet(false, true)) {
-                var unused = registry.snapshot(
+                var unused = registry.list(
                                 caller,
                                 InstanceKey.all(),
                                 lastGeneration == 0 ? Freshness.LINEARIZABLE : Freshness.LOCAL)
@@ -250,7 +286,7 @@ public final class XdsAdapter {
             if (hasEnded) {
                 return;
             }
-            XdsResources now = resourcesOf(snapshot);
+            XdsResources now = resourcesOf(snapshot.unfiltered());
             lastGeneration = now.generation();
             if (XdsLimits.UNREAD.isExceededBy(responses.waitingBytes())) {
                 isRefreshing.set(true);
@@ -260,11 +296,21 @@ public final class XdsAdapter {
                 });
                 return;
             }
+            Rights rights = replica.rights(caller);
+            if (rights == Rights.NONE) {
+                refresh(); // The owner has ended since the read. Clients must get the error, not empty services.
+                return;
+            }
+            boolean havePermissionsChanged = differsFromLast(rights);
+            lastAuthRevision = rights.revision();
+            lastUser = rights.user();
+            wasRoot = rights.isRoot();
+            XdsResources readable = now.readableBy(rights);
             try {
                 TYPES.stream()
                         .flatMap(type -> Stream.ofNullable(subscriptions.get(type)))
-                        .forEach(one ->
-                                one.nextResponse(now).ifPresent(response -> responses.send(response.toByteArray())));
+                        .forEach(one -> one.nextResponse(readable, havePermissionsChanged)
+                                .ifPresent(response -> responses.send(response.toByteArray())));
             } catch (LimitExceededException e) {
                 fail(e);
             }
@@ -279,6 +325,10 @@ public final class XdsAdapter {
             hasEnded = true;
             subscriptions.clear();
             memory.close();
+            Runnable end = endCount.getAndSet(null);
+            if (end != null) {
+                end.run();
+            }
         }
 
         @Override
@@ -296,6 +346,9 @@ public final class XdsAdapter {
     private static RpcError error(Throwable cause) {
         if (cause instanceof LimitExceededException exceeded) {
             return new RpcError(Code.RESOURCE_EXHAUSTED, exceeded.getMessage());
+        }
+        if (cause instanceof ReplicaException refused && refused.reason() == ReplicaException.Reason.LIMITED) {
+            return new RpcError(Code.RESOURCE_EXHAUSTED, String.valueOf(refused.getMessage()));
         }
         return cause instanceof AuthException denied
                 ? new RpcError(

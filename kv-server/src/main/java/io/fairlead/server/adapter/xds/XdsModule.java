@@ -14,11 +14,6 @@ public final class XdsModule implements AdapterModule {
 
     @Override
     public void start(AdapterContext context) {
-        new XdsAdapter(
-                        context.registry(),
-                        () -> context.replica().standing().hasLeader(),
-                        context.worker(),
-                        context.replica().memory())
-                .addTo(context.rpcs());
+        new XdsAdapter(context.replica(), context.registry(), context.worker()).addTo(context.rpcs());
     }
 }

@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.Any;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UInt32Value;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.xds.proto.Xds;
 import io.fairlead.server.adapter.xds.proto.Xds.LbEndpoint.HealthStatus;
 import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -21,14 +23,16 @@ import java.lang.ref.WeakReference;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The xDS resources for one registry snapshot. Each is built once and cached until its service changes. */
+/** The xDS resources of one registry snapshot that a user may read. Each is built once and cached until its service changes. */
 final class XdsResources {
     private static final String ENVOY = "type.googleapis.com/envoy.";
     static final String LISTENER = ENVOY + "config.listener.v3.Listener";
@@ -41,6 +45,7 @@ final class XdsResources {
     private static final int CACHED_OVERHEAD_BYTES = 400;
 
     private final DomainNameIndex names;
+    private final RegistrySnapshot visible;
     private final long generation;
     private final BudgetedCache<List<String>, Cached> cache;
     private @Nullable List<String> clusterNames;
@@ -54,9 +59,24 @@ final class XdsResources {
 
     /** {@code generation} is different for each snapshot, and not 0. The cache is shared by all snapshots. */
     XdsResources(RegistrySnapshot snapshot, long generation, BudgetedCache<List<String>, Cached> cache) {
-        names = new DomainNameIndex(snapshot);
+        this(new DomainNameIndex(snapshot), snapshot, generation, cache);
+    }
+
+    private XdsResources(
+            DomainNameIndex names,
+            RegistrySnapshot visible,
+            long generation,
+            BudgetedCache<List<String>, Cached> cache) {
+        this.names = names;
+        this.visible = visible;
         this.generation = generation;
         this.cache = cache;
+    }
+
+    /** The same resources, in which a service that a user may not read looks like one that does not exist. */
+    XdsResources readableBy(Rights rights) {
+        RegistrySnapshot readable = visible.readableBy(rights, InstanceKey.all());
+        return readable == visible ? this : new XdsResources(names, readable, generation, cache);
     }
 
     long generation() {
@@ -64,7 +84,7 @@ final class XdsResources {
     }
 
     RegistrySnapshot snapshot() {
-        return names.snapshot();
+        return visible;
     }
 
     /** The names that a wildcard subscribes to. Envoy rejects gRPC API listeners, so those are served by name only. */
@@ -75,21 +95,42 @@ final class XdsResources {
         if (clusterNames == null) {
             clusterNames = snapshot().services().stream()
                     .map(Service::key)
-                    .map(key -> key.equals(ServiceKey.of(key.service())) ? key.service() : DomainNameIndex.nameOf(key))
+                    .flatMap(key -> Stream.ofNullable(nameOf(key)))
                     .toList();
         }
         return clusterNames;
     }
 
+    /** Null if the service's name belongs to another. */
+    private @Nullable String nameOf(ServiceKey key) {
+        String name = key.equals(ServiceKey.of(key.service())) && !isDomainName(key.service())
+                ? key.service()
+                : DomainNameIndex.nameOf(key);
+        if (key.equals(owner(name))) {
+            return name;
+        }
+        String spelled = DomainNameIndex.spelledNameOf(key);
+        return key.equals(owner(spelled)) ? spelled : null;
+    }
+
+    private static boolean isDomainName(String name) {
+        return name.toLowerCase(Locale.ROOT).endsWith("." + DomainNameIndex.ZONE);
+    }
+
+    private @Nullable ServiceKey owner(String name) {
+        return isDomainName(name) ? names.owner(name) : ServiceKey.of(name);
+    }
+
     private @Nullable Service find(String name) {
-        Service inDefaultGroup = snapshot().find(ServiceKey.of(name));
-        return inDefaultGroup == null ? names.find(name) : inDefaultGroup;
+        ServiceKey key = owner(name);
+        return key == null ? null : visible.find(key);
     }
 
     /** Returns a resource for any name; an unknown service has no endpoints. */
     Xds.Resource get(String type, String name) {
-        List<String> key = List.of(type, name);
         Service service = type.equals(ENDPOINTS) ? find(name) : null;
+        // The empty resource of a user who may not read a service must not displace that of the others.
+        List<String> key = List.of(type, name, service == null ? "absent" : "present");
         Cached cached = cache.get(key);
         if (cached != null && cached.isBuiltFrom(service)) {
             return cached.resource;

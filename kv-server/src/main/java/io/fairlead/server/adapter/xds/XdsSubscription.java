@@ -164,8 +164,8 @@ final class XdsSubscription {
     }
 
     /** Returns the next response, if the client is not up to date, and records it as sent. */
-    Optional<MessageLite> nextResponse(XdsResources resources) {
-        boolean hasRegistryChanged = resources.generation() != lastGeneration;
+    Optional<MessageLite> nextResponse(XdsResources resources, boolean havePermissionsChanged) {
+        boolean hasRegistryChanged = havePermissionsChanged || resources.generation() != lastGeneration;
         lastGeneration = resources.generation();
         return takeRequested(hasRegistryChanged).flatMap(requested -> nextResponse(resources, requested));
     }

@@ -131,6 +131,19 @@ public final class RegistrySnapshot {
                 : new RegistrySnapshot(revision, shards, heapBytes, new Filter(this, rights, range));
     }
 
+    /** The snapshot that this is a view of, for shared indexes whose results are filtered again. */
+    public RegistrySnapshot unfiltered() {
+        return filter == null ? this : filter.source.unfiltered();
+    }
+
+    /** Whether another view of the same range is filtered by the same permissions, or neither is filtered. */
+    public boolean isFilteredLike(RegistrySnapshot other) {
+        return (filter == null || other.filter == null)
+                ? filter == null && other.filter == null
+                : filter.rights.revision() == other.filter.rights.revision()
+                        && filter.rights.user().equals(other.filter.rights.user());
+    }
+
     /** The permissions that this view is filtered by. Null for a whole snapshot, the only kind to share among users. */
     public @Nullable Rights filteredBy() {
         return filter == null ? null : filter.rights;

@@ -3,11 +3,18 @@ package io.fairlead.server.service.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.server.limits.IndexAllowance;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RegistrySnapshotTest {
     /** An instance as the server stores it, with a lease and three metadata entries. */
@@ -31,6 +38,60 @@ class RegistrySnapshotTest {
 
         assertThat(builder.build().heapBytes() * 10_000)
                 .isLessThan(new IndexAllowance(reportedBySerialCollector).allowedBytes());
+    }
+
+    private static RegistrySnapshot snapshotOf(List<String> paths) {
+        RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(RegistrySnapshot.EMPTY);
+        for (String path : paths) {
+            String[] names = path.split("/", -1);
+            Instance instance = new InstanceBuilder()
+                    .namespace(names[0])
+                    .group(names[1].isEmpty() ? InstanceKey.DEFAULT_GROUP : names[1])
+                    .service(names[2])
+                    .id(names.length > 3 ? names[3] : "1")
+                    .host("192.0.2.1")
+                    .build();
+            builder.add(instance.key(), new RegisteredInstance(instance, 0, 1));
+        }
+        return builder.build();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "api.v2.prod.fairlead, prod/v2/api prod//api.v2 v2.prod//api, prod/v2/api",
+        "api.v2.prod.fairlead, prod/V2/api prod//api.v2, prod/V2/api",
+        "api.v2.prod.fairlead, prod//api.v2 v2.prod//api PROD/v2/api, prod//api.v2",
+        "API.prod.fairlead, PROD//api prod//api, prod//api",
+        "api.PROD.fairlead, PROD//api prod//api, PROD//api",
+        "com.example.api.prod.fairlead, Prod//com.example.Api, Prod//com.example.Api",
+        "api.prod.fairlead, PROD//api Prod//api, "
+    })
+    void a_domain_name_belongs_to_the_most_literal_service(String name, String services, @Nullable String owner) {
+        DomainNameIndex names = new DomainNameIndex(snapshotOf(List.of(services.split(" ", -1))));
+
+        assertThat(names.owner(name))
+                .isEqualTo(
+                        owner == null
+                                ? null
+                                : snapshotOf(List.of(owner)).services().get(0).key());
+    }
+
+    @Test
+    void a_shard_finds_the_services_of_some_ranges_without_visiting_the_others() {
+        List<String> paths =
+                IntStream.range(0, 200).mapToObj(i -> "public//s" + i).toList();
+        Map<ServiceKey, Service> services =
+                snapshotOf(paths).services().stream().collect(Collectors.toMap(Service::key, service -> service));
+        List<KeyRange> ranges = List.of(
+                InstanceKey.of("s1", "a").range(),
+                InstanceKey.of("s1", "b").range(),
+                InstanceKey.below(List.of("public", "DEFAULT_GROUP", "s19"), true),
+                ServiceKey.of("s99").range());
+
+        assertThat(ServiceShard.EMPTY.with(services).candidates(ranges))
+                .extracting(ServiceKey::service)
+                .hasSize(13)
+                .allMatch(name -> name.matches("s1|s19.?|s99"));
     }
 
     @Test

@@ -1,0 +1,370 @@
+package io.fairlead.server;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.HttpTester.Answer;
+import io.grpc.Status;
+import io.grpc.xds.shaded.io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
+import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
+import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryRequest;
+import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryResponse;
+import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.Resource;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/** Two teams, a reader and anonymous callers share the registry through the native API, Eureka, xDS and DNS. */
+@Tag("extended")
+@Timeout(120)
+class DiscoveryTeamsTest {
+    private static final String SERVICES = "/registry/v1/services";
+    private static final String KEYS = "@sys/registry/instances/public/DEFAULT_GROUP/";
+    private static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
+    private static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
+
+    private static TestMember member;
+    private static HttpTester http;
+    private static Teams teams;
+    private static int dnsPort;
+    private static String root;
+    private static String a;
+    private static String b;
+    private static String reader;
+
+    @BeforeAll
+    static void start() throws IOException {
+        dnsPort = FreePort.next();
+        member = new TestMember("--dns-port=" + dnsPort);
+        http = new HttpTester(member.port());
+        teams = Teams.enable(http);
+        root = teams.token("second-operator", "root");
+        a = tokenOfNewRole("a", "write service a-*");
+        b = tokenOfNewRole("b", "write service b-*");
+        reader = tokenOfNewRole("reader", "read service *");
+        register(a, "a-orders/instances/1", "192.0.2.1");
+        register(b, "b-billing/instances/1", "192.0.2.2");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        member.close();
+    }
+
+    private static String tokenOfNewRole(String role, String... grants) {
+        teams.role(role, grants);
+        return send(root, "POST", "/auth/v1/tokens", "{'name':'%s','role':'%s'}".formatted(role, role))
+                .json()
+                .get("token")
+                .asText();
+    }
+
+    private static Answer send(String token, String method, String path, String body) {
+        return http.send(
+                method,
+                path,
+                body.replace('\'', '"'),
+                "Authorization",
+                "Bearer " + token,
+                "Accept",
+                "application/json",
+                "Content-Type",
+                "application/json");
+    }
+
+    private static JsonNode get(String token, String path) {
+        Answer answer = send(token, "GET", path, "");
+        assertThat(answer.status()).as(path + ": " + answer.body()).isEqualTo(200);
+        return answer.json();
+    }
+
+    private static void register(String token, String path, String host) {
+        String body = "{'host':'%s','port':80,'ttlSeconds':0}".formatted(host);
+        assertThat(send(token, "PUT", SERVICES + "/" + path, body).status()).isEqualTo(200);
+    }
+
+    private static Answer registerWithEureka(String token, String app, String id, String more) {
+        return send(
+                token,
+                "POST",
+                "/eureka/apps/" + app,
+                ("{'instance':{'app':'%s','instanceId':'%s','hostName':'h','ipAddr':'192.0.2.9',"
+                                + "'dataCenterInfo':{'name':'MyOwn'}%s}}")
+                        .formatted(app, id, more));
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.replace('\'', '"').getBytes(UTF_8));
+    }
+
+    private static int put(String token, String key, String value) {
+        return send(token, "POST", "/v3/kv/put", "{'key':'%s','value':'%s'}".formatted(base64(key), base64(value)))
+                .status();
+    }
+
+    private static void revoke(String role, String service) {
+        teams.call(
+                "POST",
+                "/v3/auth/role/revoke",
+                "{\"role\":\"%s\",\"key\":\"%s\",\"range_end\":\"%s\"}"
+                        .formatted(role, base64(KEYS + service + "/"), base64(KEYS + service + "0")));
+    }
+
+    @Test
+    void one_grant_covers_heartbeats_loads_and_overrides_and_others_learn_nothing() {
+        String instance = SERVICES + "/a-load/instances/1";
+        assertThat(send(a, "PUT", instance, "{'host':'192.0.2.1'}").status()).isEqualTo(200);
+        for (int connections = 1; connections <= 2; connections++) {
+            assertThat(send(a, "POST", instance + "/heartbeat", "{'connections':" + connections + "}")
+                            .status())
+                    .isEqualTo(204);
+        }
+        assertThat(send(a, "PUT", instance, "{'host':'192.0.2.1'}").status()).isEqualTo(200);
+        assertThat(send(a, "PATCH", instance, "{'weight':2}").status()).isEqualTo(200);
+        assertThat(send(a, "DELETE", instance, "").status()).isEqualTo(204);
+
+        for (String id : List.of("1", "missing")) {
+            String heartbeat = SERVICES + "/a-orders/instances/" + id + "/heartbeat";
+            assertThat(http.send("POST", heartbeat).status()).isEqualTo(401);
+            for (String other : List.of(b, reader)) {
+                assertThat(send(other, "POST", heartbeat, "").status()).isEqualTo(403);
+                assertThat(send(other, "PUT", "/eureka/apps/A-ORDERS/" + id, "").status())
+                        .isEqualTo(403);
+            }
+        }
+    }
+
+    @Test
+    void lists_and_history_have_only_what_the_caller_may_read() {
+        for (String path : List.of(
+                SERVICES,
+                SERVICES + "?q=i",
+                SERVICES + "?revision=" + member.replica().revision(),
+                "/registry/v1/events?from=1",
+                "/registry/v1/diff?from=1",
+                "/eureka/apps",
+                "/eureka/apps/delta",
+                "/eureka/vips/b-billing")) {
+            assertThat(get(reader, path).toString()).as(path).containsIgnoringCase("b-billing");
+            assertThat(get(a, path).toString()).as(path).doesNotContainIgnoringCase("\"b-billing");
+            assertThat(get(b, path).toString())
+                    .containsIgnoringCase("b-billing")
+                    .doesNotContainIgnoringCase("a-orders");
+        }
+        assertThat(send(a, "GET", "/registry/v1/events?from=1&service=b-billing", "")
+                        .status())
+                .isEqualTo(403);
+        assertThat(get(a, "/registry/v1/brake").get("held").asInt()).isZero();
+    }
+
+    @Test
+    void an_event_stream_follows_permissions_and_ends_with_its_token() throws InterruptedException {
+        String token = tokenOfNewRole("events", "read service a-first", "read service a-second");
+        String path = "/registry/v1/events?from=" + (member.replica().revision() + 1);
+        try (HttpTester.Events events = http.events(path, Teams.bearer(token))) {
+            register(b, "b-hidden/instances/1", "192.0.2.2");
+            register(a, "a-first/instances/1", "192.0.2.1");
+            assertThat(events.next().data()).contains("a-first");
+
+            revoke("events", "a-first");
+            register(a, "a-first/instances/2", "192.0.2.1");
+            register(a, "a-second/instances/1", "192.0.2.1");
+            assertThat(events.next().data()).contains("a-second");
+
+            teams.call("DELETE", "/auth/v1/tokens/events", "");
+            assertThat(events.next().kind()).isEqualTo("error");
+        }
+    }
+
+    @Test
+    void a_eureka_delta_fits_the_filtered_view_after_a_permission_is_exchanged() {
+        String old = "{'service':'%s','id':'1','host':'h','change':{'atMillis':1}}";
+        assertThat(put(a, KEYS + "a-old/1", old.formatted("a-old"))).isEqualTo(200);
+        String token = tokenOfNewRole("delta", "read service b-billing");
+        assertThat(get(token, "/eureka/apps").findValuesAsText("app")).containsExactly("B-BILLING");
+
+        revoke("delta", "b-billing");
+        teams.grant("delta", "read service a-old");
+        register(b, "b-gone/instances/1", "192.0.2.2");
+        assertThat(send(b, "DELETE", "/eureka/apps/B-GONE/1", "").status()).isEqualTo(200);
+
+        JsonNode delta = get(token, "/eureka/apps/delta");
+        assertThat(delta.findValuesAsText("app")).containsExactly("A-OLD");
+        assertThat(delta.findValuesAsText("apps__hashcode")).containsExactly("UP_1_");
+        assertThat(get(token, "/eureka/apps").findValuesAsText("app")).containsExactly("A-OLD");
+    }
+
+    @Test
+    void an_alias_needs_the_permission_on_its_name() {
+        Answer refused = registerWithEureka(a, "A-VIP", "1", ",'secureVipAddress':'a-vip, B-Billing'");
+        assertThat(refused.status()).isEqualTo(403);
+        assertThat(refused.body()).contains("secureVipAddress 'b-billing'");
+        String record = "{'service':'a-vip','id':'1','host':'h','extras':{'eureka.vipAddress':'b-billing'}}";
+        assertThat(send(a, "PUT", SERVICES + "/a-vip/instances/1", record).status())
+                .isEqualTo(403);
+        assertThat(put(a, KEYS + "a-vip/1", record)).isEqualTo(403);
+
+        assertThat(registerWithEureka(a, "A-VIP", "1", ",'vipAddress':'A-VIP,a-other'")
+                        .status())
+                .isEqualTo(204);
+        register(a, "a-x,b-billing/instances/1", "192.0.2.1");
+        assertThat(get(reader, "/eureka/vips/b-billing").findValuesAsText("app"))
+                .containsExactly("B-BILLING");
+        assertThat(get(reader, "/eureka/apps").findValuesAsText("vipAddress")).doesNotContain("a-x,b-billing");
+        assertThat(send(a, "DELETE", SERVICES + "/a-x,b-billing/instances/1", "")
+                        .status())
+                .isEqualTo(204);
+
+        assertThat(registerWithEureka(root, "A-VIP", "2", ",'vipAddress':'shared'")
+                        .status())
+                .isEqualTo(204);
+        assertThat(registerWithEureka(a, "A-VIP", "2", ",'vipAddress':'shared','port':81")
+                        .status())
+                .isEqualTo(204);
+    }
+
+    @Test
+    void an_instance_id_does_not_displace_that_of_another_team() {
+        assertThat(registerWithEureka(b, "B-ID", "same", "").status()).isEqualTo(204);
+        assertThat(send(a, "GET", "/eureka/instances/same", "").status()).isEqualTo(404);
+        assertThat(put(a, KEYS + "a-id/same", "{'service':'a-id','id':'same','host':'h'}"))
+                .isEqualTo(200);
+
+        eventually(() -> assertThat(get(a, "/eureka/instances/same").findValuesAsText("app"))
+                .containsExactly("A-ID"));
+        assertThat(get(reader, "/eureka/instances/same").findValuesAsText("app"))
+                .containsExactly("B-ID");
+    }
+
+    @Test
+    void peer_replication_needs_only_the_permissions_of_its_instances() {
+        String beat = "{'appName':'%s','id':'1','action':'Heartbeat'}";
+        String batch = "{'replicationList':[" + beat.formatted("A-ORDERS") + "," + beat.formatted("B-BILLING") + "]}";
+
+        assertThat(send(a, "POST", "/eureka/peerreplication/batch", batch)
+                        .json()
+                        .findValuesAsText("statusCode"))
+                .containsExactly("200", "403");
+    }
+
+    @Test
+    void a_direct_write_names_no_other_author() {
+        String key = KEYS + "a-direct/1";
+        String record = "{'service':'a-direct','id':'1','host':'h','change':{'by':'%s'}}";
+        assertThat(put(a, key, record.formatted("root at 192.0.2.1"))).isEqualTo(403);
+        assertThat(put(a, key, record.formatted(""))).isEqualTo(200);
+        register(root, "a-direct/instances/1", "192.0.2.1");
+        assertThat(send(a, "POST", "/v3/kv/put", "{'key':'%s','ignore_value':true}".formatted(base64(key)))
+                        .status())
+                .isEqualTo(403);
+        assertThat(send(a, "POST", "/v3/kv/deleterange", "{'key':'%s'}".formatted(base64(key)))
+                        .status())
+                .isEqualTo(200);
+
+        JsonNode last =
+                get(a, "/registry/v1/events?from=1&limit=1&service=a-direct").at("/events/0");
+        assertThat(last.get("why").asText()).isEqualTo("deleted through the etcd API");
+        assertThat(last.at("/instance/change/by").asText()).isEmpty();
+    }
+
+    private static TestMember.Stream<DeltaDiscoveryRequest, DeltaDiscoveryResponse> xds(
+            String token, String type, String... names) {
+        var stream = member.stream(AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod(), token);
+        stream.send(DeltaDiscoveryRequest.newBuilder()
+                .setTypeUrl(type)
+                .addAllResourceNamesSubscribe(List.of(names))
+                .build());
+        return stream;
+    }
+
+    private static String endpoints(DeltaDiscoveryResponse response) throws IOException {
+        return response.getResources(0)
+                .getResource()
+                .unpack(ClusterLoadAssignment.class)
+                .toString();
+    }
+
+    @Test
+    void xds_follows_permissions_and_ends_with_its_token() throws Exception {
+        String token = tokenOfNewRole("envoy", "read service a-orders");
+        try (var clusters = xds(token, CLUSTERS);
+                var billing = xds(token, ENDPOINTS, "b-billing")) {
+            assertThat(clusters.next().getResourcesList())
+                    .extracting(Resource::getName)
+                    .containsExactly("a-orders");
+            assertThat(endpoints(billing.next())).doesNotContain("192.0.2.2");
+
+            teams.grant("envoy", "read service b-billing");
+            assertThat(endpoints(billing.next())).contains("192.0.2.2");
+            assertThat(clusters.next().getResourcesList())
+                    .extracting(Resource::getName)
+                    .containsExactly("b-billing");
+            revoke("envoy", "a-orders");
+            assertThat(clusters.next().getRemovedResourcesList()).containsExactly("a-orders");
+
+            teams.call("DELETE", "/auth/v1/tokens/envoy", "");
+            assertThat(billing.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+        }
+    }
+
+    @Test
+    void a_full_xds_name_is_never_the_name_of_a_service() throws Exception {
+        register(root, "a-pay/instances/1?namespace=prod", "192.0.2.7");
+        register(a, "a-pay.prod.fairlead/instances/1", "192.0.2.66");
+        try (var stream = xds(root, ENDPOINTS, "a-pay.prod.fairlead")) {
+            assertThat(endpoints(stream.next())).contains("192.0.2.7").doesNotContain("192.0.2.66");
+        }
+    }
+
+    @Test
+    void an_xds_stream_counts_as_a_watch() throws Exception {
+        teams.user("limited", "read service a-orders");
+        assertThat(put(root, "@sys/limits/user/limited", "watches=1")).isEqualTo(200);
+        String token = teams.token("limited", "limited");
+        try (var first = xds(token, CLUSTERS)) {
+            assertThat(first.next().getResourcesList()).hasSize(1);
+            try (var second = xds(token, CLUSTERS)) {
+                assertThat(second.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            }
+        }
+    }
+
+    private static Message dns(String name, int type) throws IOException {
+        return new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), dnsPort))
+                .send(Message.newQuery(Record.newRecord(Name.fromString(name + ".fairlead."), type, DClass.IN)));
+    }
+
+    @Test
+    void dns_has_what_the_anonymous_role_may_read() throws IOException {
+        register(root, "hidden/instances/1?namespace=secret", "192.0.2.8");
+        register(root, "http.a-orders/instances/1", "192.0.2.66");
+        assertThat(dns("a-orders.public", Type.A).getRcode()).isEqualTo(Rcode.REFUSED);
+
+        teams.role("dns", "read service a-orders", "read service http.*").anonymous("dns", "dns");
+        assertThat(dns("_http._tcp.a-orders.public", Type.SRV).getSection(Section.ANSWER))
+                .extracting(Record::rdataToString)
+                .containsExactly("1 1 80 c0000201.addr.fairlead.");
+        assertThat(dns("b-billing.public", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+        assertThat(dns("secret", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+
+        revoke("dns", "a-orders");
+        assertThat(dns("a-orders.public", Type.A).getSection(Section.ANSWER)).isEmpty();
+    }
+}
