@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.HttpTester.Answer;
-import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes.Route;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,18 +53,6 @@ class AllRoutesTest {
             "/asg/{name}/status", // says that there are no scaling groups
             "/peerreplication/batch"); // each of its parts has an answer of its own
 
-    /** As the list of members is: who may read nothing of the store may still know how it does. */
-    private static final List<String> FOR_EVERY_USER = List.of(
-            "/cluster/v1/members",
-            "/cluster/v1/hour",
-            "/cluster/v1/times",
-            "/v2/members",
-            "/v2/machines",
-            "/v1/status/leader",
-            "/v1/status/peers",
-            "/v1/agent/self",
-            "/v1/agent/members");
-
     @Test
     void the_description_has_every_route_and_no_other() throws IOException {
         try (TestMember member = new TestMember()) {
@@ -112,9 +99,9 @@ class AllRoutesTest {
         }
     }
 
-    /** Everybody may read the description; nothing else is answered to those who have no right to it. */
+    /** {@link TeamRoutesTest} covers the callers who have valid credentials or an anonymous role. */
     @ParameterizedTest
-    @ValueSource(strings = {"nobody", "small", "expired"})
+    @ValueSource(strings = {"nobody", "expired"})
     void no_route_forgets_to_ask_who_it_is(String who) throws IOException {
         try (TestMember member = new TestMember(
                 "--enable-v2",
@@ -126,12 +113,7 @@ class AllRoutesTest {
             AdapterSupport.enableUsers(http);
             String[] headers = who.equals("nobody")
                     ? new String[0]
-                    : new String[] {
-                        "Authorization",
-                        who.equals("small")
-                                ? BasicAuthenticator.basicHeader("app:app")
-                                : AdapterSupport.expiredToken(http)
-                    };
+                    : new String[] {"Authorization", AdapterSupport.expiredToken(http)};
             SoftAssertions softly = new SoftAssertions();
             for (Route route : member.routes().all()) {
                 String name = route.method() + " " + route.template();
@@ -158,10 +140,7 @@ class AllRoutesTest {
                         : List.of(401); // Consul and Nacos say 403
                 softly.assertThat(answer.status())
                         .as(name + " " + answer.body())
-                        .isIn(
-                                who.equals("small")
-                                        ? List.of(FOR_EVERY_USER.contains(route.template()) ? 200 : 403)
-                                        : nameless);
+                        .isIn(nameless);
             }
             softly.assertAll();
         }
