@@ -1,5 +1,6 @@
 package io.fairlead.server.replica;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.PutRequest;
 import java.util.Optional;
@@ -13,4 +14,9 @@ import java.util.Optional;
 public interface DirectWriteCheck {
     /** Returns why a user with these permissions may not make this put; empty if it may. */
     Optional<String> refusal(Rights rights, PutRequest put);
+
+    /** Returns why a user with these permissions may not delete a range that includes such records; empty if it may. */
+    default Optional<String> deletionRefusal(Rights rights, KeyRange range) {
+        return Optional.empty();
+    }
 }

@@ -802,7 +802,7 @@ public final class Replica implements AutoCloseable {
         return place.leave();
     }
 
-    /** Has every put below a prefix checked that a client makes through the etcd API. */
+    /** Has every put and delete below a prefix checked that a client makes through the etcd API. */
     @Internal
     public void checkDirectWrites(String prefix, DirectWriteCheck check) {
         directWrites.add(ByteString.copyFromUtf8(prefix), check);
