@@ -7,10 +7,13 @@ import io.fairlead.server.replica.Protocol;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Caller} of one HTTP request. <b>Threads:</b> any. */
 final class HttpCaller implements Caller {
+    private static final Pattern BEARER_SCHEME = Pattern.compile("(?i)^bearer( +|$)");
+
     private final String call;
     private final @Nullable Protocol protocol;
     private final String path;
@@ -50,21 +53,29 @@ final class HttpCaller implements Caller {
 
     /**
      * Returns the request's credentials in the form of an {@code Authorization} header. Consul clients send their token
-     * in another header or a query parameter, where it may also be {@code NAME:PASSWORD}.
+     * in another header, in a query parameter or as a bearer token, and in each place it may also be {@code NAME:PASSWORD}.
      */
     static @Nullable String authorization(HttpServerRequest request) {
         String header = request.getHeader("authorization");
-        if (header != null) {
+        boolean isConsul = String.valueOf(request.path()).startsWith("/v1/");
+        if (header != null && (!isConsul || BasicAuthenticator.isBasic(header))) {
             return header;
         }
-        String token = request.getHeader("x-consul-token");
-        if (token == null && String.valueOf(request.path()).startsWith("/v1/")) {
-            token = request.getParam("token");
+        String found = ofToken(request.getHeader("x-consul-token"));
+        if (found == null && isConsul) {
+            found = ofToken(request.getParam("token"));
         }
-        if (token == null && String.valueOf(request.path()).startsWith("/spring/")) {
-            token = request.getHeader("x-config-token"); // spring.cloud.config.token
+        if (found == null && String.valueOf(request.path()).startsWith("/spring/")) {
+            found = ofToken(request.getHeader("x-config-token")); // spring.cloud.config.token
         }
-        if (token == null || token.isBlank()) {
+        return found != null || header == null
+                ? found
+                : ofToken(BEARER_SCHEME.matcher(header).replaceFirst(""));
+    }
+
+    /** In Consul, the token {@code anonymous} means that there are no credentials. */
+    private static @Nullable String ofToken(@Nullable String token) {
+        if (token == null || token.isBlank() || token.equals("anonymous")) {
             return null;
         }
         return token.contains(":") ? BasicAuthenticator.basicHeader(token) : Caller.BEARER + token;
