@@ -117,6 +117,11 @@ public final class Rights {
         return isRoot ? List.of(range) : readable.within(range);
     }
 
+    /** Returns the parts of a range that the user may write, in key order. */
+    public List<KeyRange> writable(KeyRange range) {
+        return isRoot ? List.of(range) : writable.within(range);
+    }
+
     /** Returns whether the user may read all keys of a lease. */
     boolean mayReadKeysOf(long lease, AttachedKeys attached) {
         return isRoot || readable.coverKeysOf(lease, attached);

@@ -283,7 +283,7 @@ final class AgentRoutes {
     /** A heartbeat that does not change the status writes no log entry, even if its output differs. */
     private CompletionStage<WebResponse> updateTtlCheck(WebRequest request, String status, String note) {
         String id = request.parameter("id");
-        return requireServiceOfCheck(request)
+        return requireCheck(id, services.findForHeartbeat(request.caller(), id))
                 .thenCompose(found -> {
                     Instance instance = found.instance();
                     List<CheckDefinition> checks = ConsulMetadata.checks(found);
@@ -323,9 +323,9 @@ final class AgentRoutes {
                 });
     }
 
-    private CompletionStage<RegisteredInstance> requireServiceOfCheck(WebRequest request) {
-        String id = request.parameter("id");
-        return services.findByCheck(request.caller(), id).thenApply(found -> {
+    private static CompletionStage<RegisteredInstance> requireCheck(
+            String id, CompletionStage<@Nullable RegisteredInstance> lookup) {
+        return lookup.thenApply(found -> {
             if (found == null) {
                 throw unknownCheck(id);
             }
@@ -360,8 +360,9 @@ final class AgentRoutes {
     }
 
     private CompletionStage<WebResponse> removeCheck(WebRequest request) {
-        return requireServiceOfCheck(request)
-                .thenCompose(found -> changeChecks(request.caller(), found, request.parameter("id"), List.of()))
+        String id = request.parameter("id");
+        return requireCheck(id, services.findByCheck(request.caller(), id))
+                .thenCompose(found -> changeChecks(request.caller(), found, id, List.of()))
                 .thenApply(any -> ConsulResponses.OK);
     }
 

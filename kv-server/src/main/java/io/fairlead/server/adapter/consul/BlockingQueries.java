@@ -5,9 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.adapter.shared.WaitGuard;
+import io.fairlead.server.adapter.shared.WaitGuard.Scope;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
@@ -38,6 +41,12 @@ final class BlockingQueries {
     private final Replica replica;
     private final Worker worker;
     private final SharedWatches watches;
+    private final WaitGuard guard;
+
+    /** Authorizes the caller and reads the content that it may see. */
+    interface Reader {
+        CompletionStage<Result> read(Caller caller, Freshness freshness);
+    }
 
     /**
      * The result of one read.
@@ -46,8 +55,14 @@ final class BlockingQueries {
      * @param index a revision since which the content has not changed
      * @param revision a store revision at which the content was current
      * @param oldestIndex a lower index from a client is known to predate a restore
+     * @param rights the permissions by which the content is filtered
      */
-    record Result(Supplier<CompletionStage<WebResponse>> response, long index, long revision, long oldestIndex) {
+    record Result(
+            Supplier<CompletionStage<WebResponse>> response,
+            long index,
+            long revision,
+            long oldestIndex,
+            Rights rights) {
         CompletionStage<WebResponse> withIndex(long responseIndex) {
             return response.get().thenApply(rendered -> ConsulResponses.withIndex(responseIndex, rendered));
         }
@@ -57,53 +72,54 @@ final class BlockingQueries {
         this.replica = replica;
         this.worker = worker;
         this.watches = new SharedWatches(replica, worker);
+        this.guard = new WaitGuard(replica);
     }
 
     /**
      * Responds to a request, after waiting for a change if it specifies an index.
      *
-     * @param watched the ranges in which the content can change
-     * @param comparison where keys are compared after a timeout: inline if {@code read} ends on a reader of the store
-     * @param read authorizes the caller and reads the content
+     * @param comparison where keys are compared after a timeout: inline if {@code reader} ends on a reader of the store
      */
-    CompletionStage<WebResponse> respond(
-            WebRequest request,
-            List<KeyRange> watched,
-            Length comparison,
-            Function<Freshness, CompletionStage<Result>> read) {
+    CompletionStage<WebResponse> respond(WebRequest request, Scope scope, Length comparison, Reader reader) {
         BlockingQueryOptions options = BlockingQueryOptions.of(request.query());
         long index = options.index();
-        CompletionStage<Boolean> timedOut = index == 0
-                ? completedFuture(false)
-                : readBeforeWaiting(options, read).thenCompose(first -> timesOut(request, options, watched, first));
-        return timedOut.thenCompose(isTimedOut -> read.apply(options.freshness())
-                .thenCompose(now -> (isTimedOut ? isUnchanged(watched, index, now, comparison) : completedFuture(false))
-                        .thenCompose(isSame -> now.withIndex(isSame ? index : now.index))));
+        if (index == 0) {
+            return reader.read(request.caller(), options.freshness()).thenCompose(now -> now.withIndex(now.index));
+        }
+        Caller caller = guard.outlivingLogin(request.caller());
+        return readBeforeWaiting(options, freshness -> reader.read(caller, freshness))
+                .thenCompose(first -> timesOut(caller, options, scope, first))
+                .thenCompose(waitedWith -> reader.read(caller, options.freshness())
+                        .thenCompose(now -> {
+                            CompletionStage<Boolean> unchanged =
+                                    waitedWith.isPresent() && scope.isSameFor(waitedWith.get(), now.rights)
+                                            ? isUnchanged(scope.visible().apply(now.rights), index, now, comparison)
+                                            : completedFuture(false);
+                            return unchanged.thenCompose(isSame -> now.withIndex(isSame ? index : now.index));
+                        }));
     }
 
     /** Responds as soon as the response meets a condition, or on timeout. For queries that wait by content hash. */
     CompletionStage<WebResponse> respondWhen(
-            WebRequest request,
-            List<KeyRange> watched,
-            Function<Freshness, CompletionStage<Result>> read,
-            Predicate<WebResponse> condition) {
+            WebRequest request, Scope scope, Reader reader, Predicate<WebResponse> condition) {
         // Rendered at once, so that a waiting query retains only its response.
-        record Rendered(WebResponse response, long revision) {}
+        record Rendered(WebResponse response, long revision, Rights rights) {}
         // Reservations add up, and the response stays the same for as long as the query waits.
         AtomicBoolean isReserved = new AtomicBoolean();
-        return startPoll(request, BlockingQueryOptions.of(request.query()))
+        Caller caller = guard.outlivingLogin(request.caller());
+        return startPoll(caller, BlockingQueryOptions.of(request.query()))
                 .readUntil(
-                        () -> read.apply(Freshness.LINEARIZABLE)
+                        () -> reader.read(caller, Freshness.LINEARIZABLE)
                                 .thenCompose(now -> now.withIndex(now.index)
-                                        .thenApply(response -> new Rendered(response, now.revision))),
+                                        .thenApply(response -> new Rendered(response, now.revision, now.rights))),
                         now -> condition.test(now.response),
                         now -> {
+                            List<KeyRange> watched = scope.visible().apply(now.rights);
                             if (!isReserved.getAndSet(true)) {
-                                request.caller()
-                                        .reserveForWait(SharedWatches.heapBytes(watched)
-                                                + now.response.content().plain().length);
+                                caller.reserveForWait(SharedWatches.heapBytes(watched)
+                                        + now.response.content().plain().length);
                             }
-                            return watches.changesAfter(watched, now.revision);
+                            return guard.guard(caller, now.rights, scope, watches.changesAfter(watched, now.revision));
                         })
                 .thenApply(Rendered::response);
     }
@@ -118,23 +134,27 @@ final class BlockingQueries {
                         : read.apply(Freshness.LINEARIZABLE)); // This member may be lagging.
     }
 
-    /** Waits for a change that the client has not seen. The result is true on timeout or cancellation. */
-    private CompletionStage<Boolean> timesOut(
-            WebRequest request, BlockingQueryOptions options, List<KeyRange> watched, Result first) {
+    /** Waits for a change that the client has not seen. If there is none, the result has the permissions for which it waited. */
+    private CompletionStage<Optional<Rights>> timesOut(
+            Caller caller, BlockingQueryOptions options, Scope scope, Result first) {
         if (options.index() > first.revision || options.index() < first.oldestIndex) {
-            return completedFuture(false); // The index is from another cluster, or from before a restore.
+            // The index is from another cluster, or from before a restore.
+            return completedFuture(Optional.empty());
         }
         // If nothing has changed since the index, the history is not needed, and may be compacted.
         long seen = first.index > options.index() ? options.index() : first.revision;
-        request.caller().reserveForWait(SharedWatches.heapBytes(watched));
-        return startPoll(request, options)
-                .awaitChange(watches.changesAfter(watched, seen))
-                .thenApply(Optional::isEmpty);
+        List<KeyRange> watched = scope.visible().apply(first.rights);
+        caller.reserveForWait(SharedWatches.heapBytes(watched));
+        // The wait must not keep the content in memory.
+        Rights rights = first.rights;
+        return startPoll(caller, options)
+                .awaitChange(guard.guard(caller, rights, scope, watches.changesAfter(watched, seen)))
+                .thenApply(change -> change.isEmpty() ? Optional.of(rights) : Optional.empty());
     }
 
-    private LongPoll startPoll(WebRequest request, BlockingQueryOptions options) {
+    private LongPoll startPoll(Caller caller, BlockingQueryOptions options) {
         // The queries that one change wakes continue within one task, without being queued again.
-        return LongPoll.start(request.caller(), options.timeout(), task -> {
+        return LongPoll.start(caller, options.timeout(), task -> {
             if (worker.isCurrent()) {
                 task.run();
             } else {

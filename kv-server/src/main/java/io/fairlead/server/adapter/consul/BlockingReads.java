@@ -1,15 +1,14 @@
 package io.fairlead.server.adapter.consul;
 
-import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.WaitGuard.Scope;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Length;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 
 /**
  * Reads keys and sessions for {@link BlockingQueries}.
@@ -20,37 +19,35 @@ record BlockingReads(Replica replica, KvLayout layout, BlockingQueries blockingQ
     /** A response, and a revision since which its content has not changed. */
     record IndexedResponse(WebResponse response, long index) {}
 
-    /**
-     * Responds to a request, after waiting for a change if it specifies an index.
-     *
-     *  @param watched the ranges in which the content can change
-     * @param view reads the store at the revision of an empty snapshot
-     */
-    CompletionStage<WebResponse> respond(
-            WebRequest request,
-            Need need,
-            List<KeyRange> watched,
-            BiFunction<KvStore, ConsulKvSnapshot, IndexedResponse> view) {
+    /** Reads what a caller may see, at the revision of an empty snapshot. */
+    interface View {
+        IndexedResponse read(KvStore store, ConsulKvSnapshot empty, Rights rights);
+    }
+
+    /** Responds to a request, after waiting for a change if it specifies an index. */
+    CompletionStage<WebResponse> respond(WebRequest request, Need need, Scope scope, View view) {
         return blockingQueries.respond(
                 request,
-                watched,
+                scope,
                 // A response that is already rendered must not wait in the readers' queue, where nothing accounts for
                 // it.
                 Length.SHORT,
-                freshness -> replica.read(
-                        request.caller(),
+                (caller, freshness) -> replica.read(
+                        caller,
                         need,
                         freshness,
                         Length.LONG,
                         store -> ConsulKvSnapshot.atNewest(store, layout, snapshot -> {
-                            IndexedResponse found = view.apply(store, snapshot);
+                            Rights rights = replica.rights(caller);
+                            IndexedResponse found = view.read(store, snapshot, rights);
                             // A restore counts as a change of everything, so that indexes keep rising.
                             long index = Math.max(found.index(), snapshot.restoredRevision());
                             return new BlockingQueries.Result(
                                     found.response()::toFuture,
                                     index,
                                     snapshot.revision(),
-                                    snapshot.restoredRevision());
+                                    snapshot.restoredRevision(),
+                                    rights);
                         })));
     }
 }

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebRequest;
@@ -65,9 +66,9 @@ final class CatalogResponseCache {
         }
     }
 
-    private record Query(String path, List<Map.Entry<String, String>> parameters) {
+    private record Query(String audience, String path, List<Map.Entry<String, String>> parameters) {
         long heapBytes() {
-            return 2L * path.length()
+            return 2L * (audience.length() + path.length())
                     + parameters.stream()
                             .mapToLong(field -> 128 + 2L * field.getValue().length())
                             .sum();
@@ -85,14 +86,17 @@ final class CatalogResponseCache {
     /**
      * Returns the response to a request at a revision of the registry.
      *
+     * @param personal the caller's permissions if the document depends on them; no other user then gets this rendering
      * @param scope the instances that the document reads
      */
     CompletionStage<WebResponse> get(
             WebRequest request,
             long revision,
+            @Nullable Rights personal,
             Supplier<Stream<RegisteredInstance>> scope,
             Supplier<Document> document) {
         Query query = new Query(
+                personal == null ? "" : personal.revision() + " " + personal.user(),
                 request.path(),
                 request.query().all().stream()
                         .filter(field -> KEY_PARAMETERS.contains(field.getKey()))

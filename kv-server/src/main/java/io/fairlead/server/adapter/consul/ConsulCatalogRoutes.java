@@ -7,14 +7,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.consul.CatalogResponseCache.Document;
 import io.fairlead.server.adapter.consul.JsonStream.Part;
+import io.fairlead.server.adapter.shared.WaitGuard.Scope;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
-import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -39,18 +41,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the read endpoints for the catalog, health and agent services. All support blocking queries, and identical
- * queries share one cached response.
+ * queries share one cached response. Each caller gets only the instances that it may read.
  *
  * <p><b>Threads:</b> any.
  */
 final class ConsulCatalogRoutes {
-    private static final KeyRange ALL = InstanceKey.ofGroup(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP);
+    private static final KeyRange ALL = ServiceIdIndex.ALL;
+
+    private final Replica replica;
 
     private final Registry registry;
     private final BlockingQueries blockingQueries;
     private final CatalogResponseCache cache;
 
-    ConsulCatalogRoutes(Registry registry, BlockingQueries blockingQueries, CatalogResponseCache cache) {
+    ConsulCatalogRoutes(
+            Replica replica, Registry registry, BlockingQueries blockingQueries, CatalogResponseCache cache) {
+        this.replica = replica;
         this.registry = registry;
         this.blockingQueries = blockingQueries;
         this.cache = cache;
@@ -64,7 +70,7 @@ final class ConsulCatalogRoutes {
                         root + "/catalog/service/{name}",
                         serviceHandler((request, found) -> list(request, found, ConsulCatalogJson::catalogEntry)))
                 .add("GET", root + "/catalog/nodes", catalogHandler(this::nodes))
-                .add("GET", root + "/catalog/node/{name}", catalogHandler(this::node))
+                .add("GET", root + "/catalog/node/{name}", idHandler(this::node))
                 .add("GET", root + "/catalog/node-services/{name}", catalogHandler(this::nodeServices))
                 .add(
                         "GET",
@@ -86,8 +92,8 @@ final class ConsulCatalogRoutes {
                         root + "/health/state/{state}",
                         catalogHandler((request, directory) ->
                                 checks(request, visibleInstances(directory), request.parameter("state"))))
-                .add("GET", root + "/agent/services", catalogHandler(this::agentServices))
-                .add("GET", root + "/agent/checks", catalogHandler(this::agentChecks))
+                .add("GET", root + "/agent/services", idHandler(this::agentServices))
+                .add("GET", root + "/agent/checks", idHandler(this::agentChecks))
                 .add(
                         "GET",
                         root + "/agent/service/{id*}",
@@ -103,14 +109,17 @@ final class ConsulCatalogRoutes {
                 .add(
                         "GET",
                         root + "/agent/health/service/id/{name*}",
-                        catalogHandler((request, directory) -> aggregatedHealth(
-                                request,
-                                visibleInstances(directory)
-                                        .filter(one -> one.instance().id().equals(request.parameter("name"))))));
+                        idHandler((request, directory, rights) -> aggregatedHealth(
+                                request, withId(request.parameter("name"), directory, rights).stream())));
     }
 
     private interface CatalogRenderer {
         Document render(WebRequest request, RegistrySnapshot directory);
+    }
+
+    /** Renders services or checks by their ID. Which instance an ID stands for depends on the caller's permissions. */
+    private interface IdRenderer {
+        Document render(WebRequest request, RegistrySnapshot directory, Rights rights);
     }
 
     private interface ServiceRenderer {
@@ -118,50 +127,81 @@ final class ConsulCatalogRoutes {
     }
 
     private WebHandler catalogHandler(CatalogRenderer renderer) {
-        return ConsulResponses.withErrorMapping(request -> blockingQueries.respond(
+        return ConsulResponses.withErrorMapping(request -> respond(
                 request,
-                List.of(ALL),
-                Length.LONG,
-                freshness -> read(request, ALL, freshness, RegistrySnapshot::instances, renderer)));
+                ALL,
+                reader(
+                        request,
+                        ALL,
+                        false,
+                        RegistrySnapshot::instances,
+                        (same, directory, rights) -> renderer.render(request, directory))));
+    }
+
+    private WebHandler idHandler(IdRenderer renderer) {
+        return ConsulResponses.withErrorMapping(
+                request -> respond(request, ALL, reader(request, ALL, true, RegistrySnapshot::instances, renderer)));
     }
 
     private WebHandler serviceHandler(ServiceRenderer renderer) {
         return ConsulResponses.withErrorMapping(request -> {
             String name = request.parameter("name");
             KeyRange range = InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name);
-            Function<RegistrySnapshot, Stream<RegisteredInstance>> scope =
+            Function<RegistrySnapshot, Stream<RegisteredInstance>> instances =
                     directory -> directory.instances(ServiceKey.of(name)).stream();
-            return blockingQueries.respond(
+            return respond(
                     request,
-                    List.of(range),
-                    Length.LONG,
-                    freshness -> read(
+                    range,
+                    reader(
                             request,
                             range,
-                            freshness,
-                            scope,
-                            (same, directory) -> renderer.render(request, scope.apply(directory))));
+                            false,
+                            instances,
+                            (same, directory, rights) -> renderer.render(request, instances.apply(directory))));
         });
     }
 
-    private CompletionStage<BlockingQueries.Result> read(
+    private CompletionStage<WebResponse> respond(WebRequest request, KeyRange range, BlockingQueries.Reader reader) {
+        return blockingQueries.respond(request, scopeOf(range), Length.LONG, reader);
+    }
+
+    private static Scope scopeOf(KeyRange range) {
+        return new Scope(range, rights -> rights.readable(range));
+    }
+
+    private BlockingQueries.Reader reader(
             WebRequest request,
             KeyRange range,
-            Freshness freshness,
-            Function<RegistrySnapshot, Stream<RegisteredInstance>> scope,
-            CatalogRenderer renderer) {
-        return registry.currentSnapshot(request.caller(), range, freshness).thenApply(now -> {
-            RegistrySnapshot directory = now.snapshot();
-            return new BlockingQueries.Result(
-                    () -> cache.get(
-                            request,
-                            directory.revision(),
-                            () -> scope.apply(directory),
-                            () -> renderer.render(request, directory)),
-                    directory.revision(),
-                    now.storeRevision(),
-                    0);
-        });
+            boolean isById,
+            Function<RegistrySnapshot, Stream<RegisteredInstance>> instances,
+            IdRenderer renderer) {
+        return (caller, freshness) -> registry.currentSnapshot(caller, range, freshness)
+                .thenApply(now -> {
+                    RegistrySnapshot all = now.snapshot();
+                    Rights rights = replica.rights(caller);
+                    boolean isFiltered = !rights.mayRead(range);
+                    boolean isPersonal = isFiltered || (isById && ServiceIdIndex.mayWriteOnlySome(rights));
+                    return new BlockingQueries.Result(
+                            () -> cache.get(
+                                            request,
+                                            all.revision(),
+                                            isPersonal ? rights : null,
+                                            () -> instances.apply(all),
+                                            () -> renderer.render(request, all.readableBy(rights, range), rights))
+                                    .thenApply(response -> ConsulResponses.markFiltered(isFiltered, rights, response)),
+                            all.revision(),
+                            now.storeRevision(),
+                            0,
+                            rights);
+                });
+    }
+
+    private static Optional<RegisteredInstance> withId(String id, RegistrySnapshot directory, Rights rights) {
+        return ServiceIdIndex.byPrecedence(
+                        visibleInstances(directory)
+                                .filter(one -> one.instance().id().equals(id)),
+                        rights)
+                .findFirst();
     }
 
     /** Ordered by service and id. */
@@ -267,14 +307,14 @@ final class ConsulCatalogRoutes {
                         ConsulCatalogJson.nodeName(registered.instance()).equals(request.parameter("name")));
     }
 
-    private Document node(WebRequest request, RegistrySnapshot directory) {
+    private Document node(WebRequest request, RegistrySnapshot directory, Rights rights) {
         Set<String> seen = new HashSet<>();
-        return nodeDocument(
-                request, directory, JsonStream.object(instancesOnNode(request, directory), (json, registered) -> {
-                    if (seen.add(registered.instance().id())) {
-                        json.writeObjectField(registered.instance().id(), ConsulCatalogJson.service(registered));
-                    }
-                }));
+        Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(instancesOnNode(request, directory), rights);
+        return nodeDocument(request, directory, JsonStream.object(instances, (json, registered) -> {
+            if (seen.add(registered.instance().id())) {
+                json.writeObjectField(registered.instance().id(), ConsulCatalogJson.service(registered));
+            }
+        }));
     }
 
     private Document nodeServices(WebRequest request, RegistrySnapshot directory) {
@@ -375,10 +415,11 @@ final class ConsulCatalogRoutes {
 
     // ------------------------------------------------------------------------------------------------ the agent's own
 
-    private Document agentServices(WebRequest request, RegistrySnapshot directory) {
+    private Document agentServices(WebRequest request, RegistrySnapshot directory, Rights rights) {
         FilterExpression filter = FilterExpression.of(request.query());
         Set<String> seen = new HashSet<>();
-        return Document.of(JsonStream.object(visibleInstances(directory), (json, registered) -> {
+        Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(visibleInstances(directory), rights);
+        return Document.of(JsonStream.object(instances, (json, registered) -> {
             ObjectNode service = agentServiceJson(registered);
             if (filter.matches(service) && seen.add(registered.instance().id())) {
                 json.writeObjectField(registered.instance().id(), service);
@@ -403,21 +444,19 @@ final class ConsulCatalogRoutes {
         String knownHash = request.query().find("hash").orElse("");
         return blockingQueries.respondWhen(
                 request,
-                List.of(ALL),
-                freshness -> read(
+                scopeOf(ALL),
+                reader(
                         request,
                         ALL,
-                        freshness,
+                        true,
                         RegistrySnapshot::instances,
-                        (same, directory) -> Document.of(agentService(request, directory))),
+                        (same, directory, rights) -> Document.of(agentService(request, directory, rights))),
                 response -> !knownHash.equals(response.headers().get("X-Consul-ContentHash")));
     }
 
-    private WebResponse agentService(WebRequest request, RegistrySnapshot directory) {
+    private WebResponse agentService(WebRequest request, RegistrySnapshot directory, Rights rights) {
         String id = request.parameter("id");
-        return visibleInstances(directory)
-                .filter(registered -> registered.instance().id().equals(id))
-                .findFirst()
+        return withId(id, directory, rights)
                 .map(registered -> {
                     ObjectNode service = agentServiceJson(registered);
                     return ConsulResponses.json(service)
@@ -428,10 +467,11 @@ final class ConsulCatalogRoutes {
                 .orElseGet(() -> WebResponse.text(404, "unknown service ID: " + id));
     }
 
-    private Document agentChecks(WebRequest request, RegistrySnapshot directory) {
+    private Document agentChecks(WebRequest request, RegistrySnapshot directory, Rights rights) {
         FilterExpression filter = FilterExpression.of(request.query());
         Set<String> seen = new HashSet<>();
-        return Document.of(JsonStream.object(visibleInstances(directory), (json, registered) -> {
+        Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(visibleInstances(directory), rights);
+        return Document.of(JsonStream.object(instances, (json, registered) -> {
             for (JsonNode check : ConsulCatalogJson.checks(registered)) {
                 String id = check.path("CheckID").asText();
                 if (!check.path("ServiceID").asText().isEmpty() && filter.matches(check) && seen.add(id)) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.server.limits.MalformedRecords;
@@ -87,13 +88,23 @@ final class ConsulKvSnapshot {
         return read(store, List.of(StoreOps.key(KvLayout.SESSIONS + id).build()), any -> {});
     }
 
+    /** Returns this snapshot without the records of some sessions. */
+    ConsulKvSnapshot withoutSessions(Set<String> ids) {
+        if (ids.isEmpty()) {
+            return this;
+        }
+        ConsulKvSnapshot rest = withRecords(List.copyOf(records.values()), revision);
+        ids.forEach(id -> rest.records.remove(KvLayout.SESSIONS + id));
+        return rest;
+    }
+
     /** Returns a snapshot of the same ranges, as a later transaction read them. */
     ConsulKvSnapshot withRecords(List<KeyValue> found, long laterRevision) {
         return new ConsulKvSnapshot(layout, laterRevision, restoredRevision, found);
     }
 
-    /** The ranges that must be read to evaluate the operations. */
-    static Set<RangeRequest> requiredRanges(KvLayout layout, List<KvOperation> operations) {
+    /** The ranges that must be read to evaluate the operations. They leave out the keys that the user may not read. */
+    static Set<RangeRequest> requiredRanges(KvLayout layout, List<KvOperation> operations, Rights rights) {
         // These come first, so that a record that another operation reads with its value replaces them.
         Set<RangeRequest> requests = new LinkedHashSet<>();
         List<KeyRange> ranges = new ArrayList<>();
@@ -106,11 +117,15 @@ final class ConsulKvSnapshot {
                 }
                 continue;
             }
-            ranges.addAll(layout.valueRanges(operation.key(), operation.isTreeOperation()));
-            for (String kind : KvLayout.COMPANIONS) {
-                ranges.add(KvLayout.companionRange(kind, operation.key(), operation.isTreeOperation()));
+            // The request has been authorized for a single key. If that has changed since, the key must not seem to be
+            // missing.
+            for (KeyRange values : operation.readsTree()
+                    ? layout.readableRanges(operation.key(), true, rights)
+                    : layout.valueRanges(operation.key(), false)) {
+                ranges.add(values);
+                KvLayout.COMPANIONS.forEach(kind -> ranges.add(layout.companionRange(kind, values)));
             }
-            if (operation.verb().equals("lock")) {
+            if (operation.needsSession()) {
                 ranges.add(KvLayout.single(KvLayout.SESSIONS + operation.session()));
             }
         }

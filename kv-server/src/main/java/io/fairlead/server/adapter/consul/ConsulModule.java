@@ -55,6 +55,9 @@ public final class ConsulModule implements AdapterModule {
         ConsulRules rules = context.config().clients().consul();
         new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules).addTo(context.routes());
         new AutopilotRoutes(context.replica(), context.peers()).addTo(context.routes());
+        new SessionReaper(context.replica(), new KvLayout(rules.keyPrefix()), context.worker(), context.clock())
+                .start();
+        context.replica().checkDirectWrites(KvLayout.CONSUL_PREFIX, new ConsulWriteCheck());
         context.host().serveOnly(rules.port(), ConsulRoutes.BASE);
     }
 }

@@ -3,9 +3,9 @@ package io.fairlead.server.adapter.consul;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.OutcomeHeaders;
-import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
@@ -35,16 +35,9 @@ final class ConsulResponses {
     /** The empty response to a successful request. */
     static final WebResponse OK = WebResponse.empty(200);
 
-    /** Consul clients send their token in a header of their own, or in the query. */
-    static final RoutePolicy POLICY =
-            RoutePolicy.DEFAULT.withErrors(ConsulResponses::error).withToken(ConsulResponses::token);
+    static final RoutePolicy POLICY = RoutePolicy.DEFAULT.withErrors(ConsulResponses::error);
 
     private ConsulResponses() {}
-
-    private static @Nullable String token(RequestFields query, RequestFields headers) {
-        String token = headers.get("x-consul-token");
-        return token == null ? query.get("token") : token;
-    }
 
     private static WebResponse error(Throwable failure) {
         return OutcomeHeaders.of(Failures.unwrap(failure), errorResponse(failure));
@@ -72,6 +65,16 @@ final class ConsulResponses {
         return response.withHeader("X-Consul-Index", Long.toString(Math.max(1, index)))
                 .withHeader("X-Consul-KnownLeader", "true")
                 .withHeader("X-Consul-LastContact", "0");
+    }
+
+    /**
+     * Marks a list that may be incomplete. This must depend only on the permissions: if it depended on what was left out,
+     * a client could find hidden names by trying prefixes. As in Consul, anonymous callers are not told.
+     */
+    static WebResponse markFiltered(boolean isFiltered, Rights rights, WebResponse response) {
+        return isFiltered && !rights.isAnonymous()
+                ? response.withHeader("X-Consul-Results-Filtered-By-ACLs", "true")
+                : response;
     }
 
     /** Wraps a handler so that its failures become Consul error responses. */

@@ -34,13 +34,14 @@ public final class ConsulRoutes {
     public void addTo(WebRoutes table) {
         WebRoutes routes = table.with(ConsulResponses.POLICY);
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
-        new AgentRoutes(registry, new ServiceIdIndex(registry, replica.memory())).addTo(routes);
-        new ConsulCatalogRoutes(registry, blockingQueries, new CatalogResponseCache(replica.memory())).addTo(routes);
+        new AgentRoutes(registry, new ServiceIdIndex(replica, registry)).addTo(routes);
+        new ConsulCatalogRoutes(replica, registry, blockingQueries, new CatalogResponseCache(replica.memory()))
+                .addTo(routes);
         KvTxnExecutor keys = new KvTxnExecutor(replica, layout);
         new KvImportRoutes(replica, keys).addTo(routes);
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);
         new KvRoutes(keys, layout, reads).addTo(routes);
-        new SessionRoutes(new ConsulSessionStore(replica, layout), reads).addTo(routes);
+        new SessionRoutes(new ConsulSessionStore(replica, layout), new SessionAccess(layout), reads).addTo(routes);
         new ConsulStatusRoutes(replica).addTo(routes);
     }
 }

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.consul;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.KeyValue;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param lease the lease of its record and its locks; 0 if it has no TTL
  * @param restLease the lock delay lease, which outlives {@code lease} by the delay; 0 if there is no TTL or no delay
  * @param revision the creation revision; 0 in the stored record
+ * @param owner the user who created it; empty if authentication was disabled, or below feature level 2, whose members
+ *     cannot parse a record with this field
  * @param isEnding whether it is being destroyed, and can no longer acquire locks or be renewed
  */
 record ConsulSession(
@@ -34,11 +37,16 @@ record ConsulSession(
         long lease,
         long restLease,
         long revision,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String owner,
         @JsonIgnore boolean isEnding) {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** Precedes the JSON. Members of the previous release cannot parse such a record, so they give the session no locks either. */
     private static final String ENDING = "ending ";
+
+    ConsulSession {
+        owner = Objects.requireNonNullElse(owner, "");
+    }
 
     /** Parses a stored session; null if an etcd client has overwritten the record with something else. */
     static @Nullable ConsulSession parse(KeyValue record) {
@@ -64,7 +72,11 @@ record ConsulSession(
 
     private ConsulSession with(long created, boolean ending) {
         return new ConsulSession(
-                id, name, node, ttlSeconds, lockDelayMillis, deletes, lease, restLease, created, ending);
+                id, name, node, ttlSeconds, lockDelayMillis, deletes, lease, restLease, created, owner, ending);
+    }
+
+    boolean isOwnedBy(String user) {
+        return !owner.isEmpty() && owner.equals(user);
     }
 
     ConsulSession asEnding() {

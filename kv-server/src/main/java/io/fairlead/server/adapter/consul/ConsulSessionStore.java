@@ -9,6 +9,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -40,6 +41,8 @@ import java.util.stream.LongStream;
  * marked as ending, which stops it from acquiring more. Its locks are then released in batches, and the last batch deletes it. So a
  * lock's session always exists, and an interrupted destroy can be repeated.
  *
+ * <p>A session that the caller may not use is treated like one that does not exist; see {@link SessionAccess}.
+ *
  * <p><b>Threads:</b> any; nothing blocks.
  */
 final class ConsulSessionStore {
@@ -62,10 +65,12 @@ final class ConsulSessionStore {
 
     private final Replica replica;
     private final KvLayout layout;
+    private final SessionAccess access;
 
     ConsulSessionStore(Replica replica, KvLayout layout) {
         this.replica = replica;
         this.layout = layout;
+        this.access = new SessionAccess(layout);
     }
 
     /** Creates a session and returns its id. The parameters are those of {@link ConsulSession}. */
@@ -74,13 +79,22 @@ final class ConsulSessionStore {
         String id = new UUID(replica.randomId(), replica.randomId()).toString();
         long lease = ttlSeconds == 0 ? 0 : replica.randomId();
         long restLease = ttlSeconds == 0 || lockDelayMillis == 0 ? 0 : replica.randomId();
-        ConsulSession session =
-                new ConsulSession(id, name, node, ttlSeconds, lockDelayMillis, deletes, lease, restLease, 0, false);
-        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
-        grant(write, lease, ttlSeconds * TTL_MULTIPLIER);
-        grant(write, restLease, ttlSeconds * TTL_MULTIPLIER + session.lockDelaySeconds());
-        write.getTxnBuilder().addSuccess(put(session.storeKey(), session.toStoredValue(), lease));
-        return AtomicWrites.execute(replica, caller, write.build()).thenApply(any -> id);
+        return replica.require(caller, access.changing(id)).thenCompose(allowed -> {
+            String owner = replica.featureLevel() >= FeatureLevel.RESOURCE_GRANTS ? replica.user(caller) : "";
+            ConsulSession session = new ConsulSession(
+                    id, name, node, ttlSeconds, lockDelayMillis, deletes, lease, restLease, 0, owner, false);
+            AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
+            grant(write, lease, ttlSeconds * TTL_MULTIPLIER);
+            grant(write, restLease, ttlSeconds * TTL_MULTIPLIER + session.lockDelaySeconds());
+            write.getTxnBuilder().addSuccess(put(session.storeKey(), session.toStoredValue(), lease));
+            if (!owner.isEmpty()) {
+                write.getGrantsList()
+                        .forEach(granted -> write.getTxnBuilder()
+                                .addSuccess(put(
+                                        KvLayout.LEASE_GUARDS + granted.getID(), ByteString.EMPTY, granted.getID())));
+            }
+            return authorizeAndExecute(caller, session, write).thenApply(any -> id);
+        });
     }
 
     private static void grant(AtomicWriteRequest.Builder write, long lease, long seconds) {
@@ -91,26 +105,48 @@ final class ConsulSessionStore {
 
     /** Restarts a session's TTL. The result is empty if the session has ended. */
     CompletionStage<Optional<ConsulSession>> renew(Caller caller, String id) {
-        return read(caller, id, Length.SHORT, (store, snapshot) -> snapshot).thenCompose(snapshot -> {
-            ConsulSession session = snapshot.session(id);
-            if (session == null || session.isEnding()) {
-                return completedFuture(Optional.empty());
-            }
-            return renew(caller, session.lease())
-                    .thenCombine(renew(caller, session.restLease()), Math::min)
-                    .thenApply(seconds -> seconds > 0 ? Optional.of(session) : Optional.empty());
-        });
+        // Only a session without an owner can need a scan.
+        return read(caller, id, Length.SHORT, (store, snapshot) -> Optional.ofNullable(snapshot.session(id)))
+                .thenCompose(found -> found.isEmpty()
+                                || replica.rights(caller).isRoot()
+                                || found.get().isOwnedBy(replica.user(caller))
+                        ? completedFuture(found)
+                        : read(
+                                        caller,
+                                        id,
+                                        Length.LONG,
+                                        (store, snapshot) -> found.filter(
+                                                any -> access.mayUse(store, snapshot, id, replica.rights(caller))))
+                                .thenCompose(usable -> usable.isEmpty()
+                                        ? auditRefusal(caller, id).thenApply(any -> usable)
+                                        : completedFuture(usable)))
+                .thenCompose(found -> {
+                    if (found.isEmpty() || found.get().isEnding()) {
+                        return completedFuture(Optional.empty());
+                    }
+                    ConsulSession session = found.get();
+                    return renew(session.lease())
+                            .thenCombine(renew(session.restLease()), Math::min)
+                            .thenApply(seconds -> seconds > 0 ? Optional.of(session) : Optional.empty());
+                });
     }
 
-    private CompletionStage<Long> renew(Caller caller, long lease) {
-        return lease == 0 ? completedFuture(1L) : replica.renew(caller, lease);
+    /** The caller has been authorized for the session. It has no permission on the records of its leases, and needs none. */
+    private CompletionStage<Long> renew(long lease) {
+        return lease == 0 ? completedFuture(1L) : replica.renew(Caller.SERVER, lease);
+    }
+
+    /** The caller is not told, because that would reveal that the session exists. */
+    private CompletionStage<Boolean> auditRefusal(Caller caller, String id) {
+        return replica.require(caller, new Need.OnRange(KvLayout.single(KvLayout.SESSIONS + id), Need.ROOT))
+                .handle((any, refusal) -> true);
     }
 
     private <T> CompletionStage<T> read(
             Caller caller, String id, Length length, BiFunction<KvStore, ConsulKvSnapshot, T> view) {
         return replica.read(
                 caller,
-                Need.reading(KvLayout.single(KvLayout.SESSIONS + id)),
+                access.changing(id),
                 Freshness.LINEARIZABLE,
                 length,
                 store -> ConsulKvSnapshot.atNewest(
@@ -132,7 +168,7 @@ final class ConsulSessionStore {
         }
         // A malformed record is destroyed like a session without a TTL or a lock delay.
         ConsulSession session = Objects.requireNonNullElse(
-                snapshot.session(id), new ConsulSession(id, "", "", 0, 0, false, 0, 0, 0, false));
+                snapshot.session(id), new ConsulSession(id, "", "", 0, 0, false, 0, 0, 0, "", false));
         RangeCursor holders = new RangeCursor(store, StoreOps.prefix(KvLayout.LOCK_HOLDER), snapshot.revision());
         ByteString wanted = KvLayout.bytes(id);
         List<String> keys = new ArrayList<>();
@@ -162,28 +198,32 @@ final class ConsulSessionStore {
 
     /** Ends a session and releases its locks. The result is always true, also for an unknown session. */
     CompletionStage<Boolean> destroy(Caller caller, String id) {
-        return read(caller, id, Length.LONG, (store, snapshot) -> scanLocks(store, snapshot, id))
-                .thenCompose(found -> {
-                    if (found.isEmpty()) {
-                        return completedFuture(true);
-                    }
-                    LockScan scan = found.get();
-                    ConsulSession session = scan.session;
-                    List<String> locks = scan.keys;
-                    if (session.isEnding()) {
-                        return releaseAll(caller, session, locks, scan.isComplete);
-                    }
-                    if (!scan.isComplete || scan.scanned > MAX_COMPARED_LOCKS || batchSize(locks) < locks.size()) {
-                        return destroyInBatches(caller, session);
-                    }
-                    AtomicWriteRequest.Builder write = releaseRequest(session, locks, true);
-                    write.getTxnBuilder()
-                            .addCompare(unchangedSince(KvLayout.prefixRange(KvLayout.LOCK_HOLDER), scan.revision));
-                    return execute(caller, session, write)
-                            .thenCompose(response -> response.getSucceeded()
-                                    ? completedFuture(true)
-                                    : destroyInBatches(caller, session));
-                });
+        return read(
+                        caller,
+                        id,
+                        Length.LONG,
+                        (store, snapshot) -> access.mayDestroy(store, snapshot, id, replica.rights(caller))
+                                ? scanLocks(store, snapshot, id)
+                                        .map(scan -> destroy(caller, scan))
+                                        .orElseGet(() -> completedFuture(true))
+                                : auditRefusal(caller, id))
+                .thenCompose(done -> done);
+    }
+
+    private CompletionStage<Boolean> destroy(Caller caller, LockScan scan) {
+        ConsulSession session = scan.session;
+        List<String> locks = scan.keys;
+        if (session.isEnding()) {
+            return releaseAll(caller, session, locks, scan.isComplete);
+        }
+        if (!scan.isComplete || scan.scanned > MAX_COMPARED_LOCKS || batchSize(locks) < locks.size()) {
+            return destroyInBatches(caller, session);
+        }
+        AtomicWriteRequest.Builder write = releaseRequest(session, locks, true);
+        write.getTxnBuilder().addCompare(unchangedSince(KvLayout.prefixRange(KvLayout.LOCK_HOLDER), scan.revision));
+        return execute(caller, session, write)
+                .thenCompose(response ->
+                        response.getSucceeded() ? completedFuture(true) : destroyInBatches(caller, session));
     }
 
     private CompletionStage<Boolean> destroyInBatches(Caller caller, ConsulSession session) {
@@ -218,7 +258,14 @@ final class ConsulSessionStore {
 
     private CompletionStage<TxnResponse> execute(
             Caller caller, ConsulSession session, AtomicWriteRequest.Builder write) {
-        write.setIgnoresQuota(true).addPermissionKeys(KvLayout.bytes(session.storeKey()));
+        return authorizeAndExecute(caller, session, write.setIgnoresQuota(true));
+    }
+
+    /** If the caller has lost its permissions in the meantime, the store refuses the session's own key. */
+    private CompletionStage<TxnResponse> authorizeAndExecute(
+            Caller caller, ConsulSession session, AtomicWriteRequest.Builder write) {
+        write.addPermissionKeys(
+                access.permissionKey(replica.rights(caller)).orElse(KvLayout.bytes(session.storeKey())));
         return AtomicWrites.execute(replica, caller, write.build());
     }
 

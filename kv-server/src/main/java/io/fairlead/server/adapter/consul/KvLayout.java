@@ -2,10 +2,11 @@ package io.fairlead.server.adapter.consul;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.WebException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Maps Consul keys to store keys. Values are stored under a configurable prefix, empty by default, so that etcd clients
@@ -16,7 +17,7 @@ import java.util.List;
  */
 record KvLayout(String keyPrefix) {
     private static final String SYSTEM_PREFIX = "@sys/";
-    private static final String CONSUL_PREFIX = SYSTEM_PREFIX + "consul/";
+    static final String CONSUL_PREFIX = SYSTEM_PREFIX + "consul/";
 
     /** Companion record: {@link ConsulKvSnapshot.LockCount}. */
     static final String LOCK_COUNT = CONSUL_PREFIX + "marks/";
@@ -33,6 +34,12 @@ record KvLayout(String keyPrefix) {
     static final List<String> COMPANIONS = List.of(LOCK_COUNT, LAST_WRITE, LOCK_HOLDER, LOCK_DELAY);
 
     static final String SESSIONS = CONSUL_PREFIX + "sessions/";
+
+    /**
+     * An empty record on each lease of a session that has an owner. An etcd client may renew or revoke a lease if it may
+     * write all of its keys, so this one is outside the prefix that roles of the previous release cover.
+     */
+    static final String LEASE_GUARDS = SYSTEM_PREFIX + "leases/consul/";
 
     String storeKey(String key) {
         String name = keyPrefix + key;
@@ -66,19 +73,58 @@ record KvLayout(String keyPrefix) {
         }
         KeyRange system = prefixRange(SYSTEM_PREFIX);
         return List.of(
-                KeyRange.between(all.from(), system.from()),
+                // No key is empty, so no permission starts with the empty key.
+                KeyRange.between(name.isEmpty() ? new byte[1] : all.from(), system.from()),
                 KeyRange.between(system.to() == null ? new byte[0] : system.to(), all.to()));
     }
 
-    /** The companion records of one kind for a key, or for all keys with a prefix. */
-    static KeyRange companionRange(String kind, String key, boolean isPrefix) {
-        return isPrefix ? prefixRange(kind + key) : single(kind + key);
+    /** The parts of {@link #valueRanges} that a user may read. */
+    List<KeyRange> readableRanges(String key, boolean isPrefix, Rights rights) {
+        return valueRanges(key, isPrefix).stream()
+                .flatMap(range -> rights.mayRead(range) ? Stream.of(range) : rights.readable(range).stream())
+                .toList();
     }
 
-    /** Every change that a client can see is in these ranges: other companion records only change together with the value. */
-    List<KeyRange> watchedRanges(String key, boolean isPrefix) {
-        List<KeyRange> ranges = new ArrayList<>(valueRanges(key, isPrefix));
-        ranges.add(companionRange(LOCK_HOLDER, key, isPrefix));
-        return ranges;
+    /** Whether a user may read every key with a prefix. */
+    boolean mayReadTree(String prefix, Rights rights) {
+        return valueRanges(prefix, true).stream().allMatch(rights::mayRead);
+    }
+
+    /** Whether a user may change the key of a companion record, such as {@link #LOCK_HOLDER}. */
+    boolean mayChangeKeyOf(String kind, ByteString companion, Rights rights) {
+        KeyRange value = KeyRange.of(
+                bytes(keyPrefix).concat(companion.substring(kind.length())).toByteArray());
+        return rights.mayRead(value) && rights.mayWrite(value);
+    }
+
+    /** The companion records of one kind for a part of {@link #valueRanges}. */
+    KeyRange companionRange(String kind, KeyRange values) {
+        ByteString prefix = bytes(keyPrefix);
+        byte[] from = bytes(kind)
+                .concat(ByteString.copyFrom(values.from()).substring(prefix.size()))
+                .toByteArray();
+        if (values.isSingle()) {
+            return KeyRange.of(from);
+        }
+        byte[] to = values.to();
+        return KeyRange.between(
+                from,
+                to == null || !ByteString.copyFrom(to).startsWith(prefix)
+                        ? prefixRange(kind).to()
+                        : bytes(kind)
+                                .concat(ByteString.copyFrom(to).substring(prefix.size()))
+                                .toByteArray());
+    }
+
+    /** Every change that a user can see is in these ranges: other companion records only change together with the value. */
+    List<KeyRange> watchedRanges(String key, boolean isPrefix, Rights rights) {
+        return readableRanges(key, isPrefix, rights).stream()
+                .flatMap(values -> Stream.of(values, companionRange(LOCK_HOLDER, values)))
+                .toList();
+    }
+
+    /** One range around {@link #valueRanges}, which names a request in limits and in the audit log. */
+    KeyRange requestedRange(String key, boolean isPrefix) {
+        return isPrefix ? prefixRange(storeKey(key)) : single(storeKey(key));
     }
 }

@@ -38,6 +38,10 @@ record KvOperation(String verb, String key, ByteString value, long flags, long i
         return TREE_VERBS.contains(verb);
     }
 
+    boolean readsTree() {
+        return verb.equals("get-tree");
+    }
+
     boolean deletesTree() {
         return verb.equals("delete-tree");
     }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
@@ -70,11 +72,13 @@ final class KvRoutes {
         return reads.respond(
                 request,
                 keys.requiredPermissions(operations),
-                names.watchedRanges(key, isPrefix),
-                (store, empty) -> isPrefix
-                        ? findTree(store, empty, query, key)
+                new WaitGuard.Scope(
+                        names.requestedRange(key, isPrefix), rights -> names.watchedRanges(key, isPrefix, rights)),
+                (store, empty, rights) -> isPrefix
+                        ? findTree(store, empty, rights, query, key)
                         : findKey(
-                                empty.read(store, ConsulKvSnapshot.requiredRanges(names, operations), any -> {}),
+                                empty.read(
+                                        store, ConsulKvSnapshot.requiredRanges(names, operations, rights), any -> {}),
                                 query,
                                 key));
     }
@@ -90,9 +94,9 @@ final class KvRoutes {
     }
 
     private BlockingReads.IndexedResponse findTree(
-            KvStore store, ConsulKvSnapshot empty, RequestFields query, String prefix) {
+            KvStore store, ConsulKvSnapshot empty, Rights rights, RequestFields query, String prefix) {
         boolean isKeysOnly = hasParameter(query, "keys");
-        KvTreeReader tree = new KvTreeReader(store, names, empty, prefix, isKeysOnly);
+        KvTreeReader tree = new KvTreeReader(store, names, empty, prefix, rights, isKeysOnly);
         WebResponse response;
         if (!tree.hasNext() && !(isKeysOnly && prefix.isEmpty())) {
             response = WebResponse.empty(404);
@@ -104,7 +108,8 @@ final class KvRoutes {
         } else {
             response = entriesResponse(query, JsonStream.untilNull(tree::nextKey), JsonStream::toBody);
         }
-        return new BlockingReads.IndexedResponse(response, empty.revision());
+        return new BlockingReads.IndexedResponse(
+                ConsulResponses.markFiltered(!names.mayReadTree(prefix, rights), rights, response), empty.revision());
     }
 
     private static WebResponse entriesResponse(
@@ -240,7 +245,13 @@ final class KvRoutes {
         for (JsonBody one : body) {
             operations.add(parseOperation(one.get("KV")));
         }
-        return keys.transact(request.caller(), operations, KvRoutes::txnResponse);
+        return keys.transact(request.caller(), operations, KvRoutes::txnResponse)
+                .thenApply(response -> {
+                    Rights rights = reads.replica().rights(request.caller());
+                    boolean isFiltered = operations.stream()
+                            .anyMatch(one -> one.readsTree() && !names.mayReadTree(one.key(), rights));
+                    return ConsulResponses.markFiltered(isFiltered, rights, response);
+                });
     }
 
     private static KvOperation parseOperation(JsonBody body) {

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.server.adapter.shared.RangesCursor;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
@@ -16,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the Consul keys with a prefix one by one, at one revision, in the order of their bytes.
+ * Reads the Consul keys with a prefix that a user may read, one by one, at one revision, in the order of their bytes.
  *
  * <p><b>Threads:</b> one at a time.
  */
@@ -25,44 +27,35 @@ final class KvTreeReader {
     private final KvLayout layout;
     private final ConsulKvSnapshot snapshot;
     private final String prefix;
-    private final List<RangeCursor> values;
+    private final RangesCursor values;
     /** Keys only, by kind: most keys have no companion records. */
     private final Map<String, RangeCursor> companions = new HashMap<>();
 
     /** Creates a reader at the revision of {@code snapshot}, whose records are not used. */
-    KvTreeReader(KvStore store, KvLayout layout, ConsulKvSnapshot snapshot, String prefix, boolean isKeysOnly) {
+    KvTreeReader(
+            KvStore store,
+            KvLayout layout,
+            ConsulKvSnapshot snapshot,
+            String prefix,
+            Rights rights,
+            boolean isKeysOnly) {
         this.store = store;
         this.layout = layout;
         this.snapshot = snapshot;
         this.prefix = prefix;
-        values = layout.valueRanges(prefix, true).stream()
-                .map(range -> cursor(range, isKeysOnly))
-                .toList();
-        KvLayout.COMPANIONS.forEach(kind -> companions.put(kind, cursor(KvLayout.prefixRange(kind + prefix), true)));
-    }
-
-    private RangeCursor cursor(KeyRange range, boolean isKeysOnly) {
-        return new RangeCursor(
-                store, ConsulKvSnapshot.rangeRequest(range).toBuilder().setKeysOnly(isKeysOnly), snapshot.revision());
+        values = new RangesCursor(store, layout.readableRanges(prefix, true, rights), isKeysOnly, snapshot.revision());
+        KvLayout.COMPANIONS.forEach(kind -> companions.put(
+                kind, new RangeCursor(store, StoreOps.prefix(kind + prefix).setKeysOnly(true), snapshot.revision())));
     }
 
     boolean hasNext() {
-        return values.stream().anyMatch(cursor -> cursor.peek() != null);
-    }
-
-    private @Nullable KeyValue nextValue() {
-        for (RangeCursor cursor : values) {
-            if (cursor.peek() != null) {
-                return cursor.next();
-            }
-        }
-        return null;
+        return values.peek() != null;
     }
 
     /** The next key with its flags and lock; null at the end. */
     @Nullable
     KeyState nextKey() {
-        KeyValue value = nextValue();
+        KeyValue value = values.next();
         if (value == null) {
             return null;
         }
@@ -85,7 +78,7 @@ final class KvTreeReader {
     /** The next distinct name, cut off after the first separator that follows the prefix; null at the end. */
     @Nullable
     String nextName(String separator) {
-        KeyValue value = nextValue();
+        KeyValue value = values.next();
         if (value == null) {
             return null;
         }
@@ -101,7 +94,7 @@ final class KvTreeReader {
         if (found >= 0) {
             name = name.substring(0, found + wanted.size());
             ByteString end = ConsulKvSnapshot.endOf(KeyRange.ofPrefix(name.toByteArray()));
-            values.forEach(cursor -> cursor.skipTo(end));
+            values.skipTo(end);
         }
         return name.substring(KvLayout.bytes(layout.keyPrefix()).size()).toStringUtf8();
     }

@@ -102,7 +102,10 @@ final class KvTxnEvaluation {
                 return lock(key, operation, name);
             }
             case "unlock" -> {
-                if (key.session == null || !operation.session().equals(trackedHolder(key))) {
+                // The snapshot lacks the sessions of other users.
+                if (snapshot.modRevision(KvLayout.SESSIONS + operation.session()) == 0
+                        || key.session == null
+                        || !operation.session().equals(trackedHolder(key))) {
                     return "failed to unlock " + name + ", lock isn't held, or is held by another session";
                 }
                 key.release();

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.KeyValue;
@@ -23,6 +24,7 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.WritePlan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Executes Consul transactions atomically; a request for a single key is a transaction with one operation. The
@@ -41,10 +44,15 @@ import java.util.function.Predicate;
 final class KvTxnExecutor {
     private final Replica replica;
     private final KvLayout layout;
+    private final SessionAccess sessions;
+
+    /** What an attempt has read, and the permissions by which that is filtered. */
+    private record Input(ConsulKvSnapshot snapshot, Rights rights) {}
 
     KvTxnExecutor(Replica replica, KvLayout layout) {
         this.replica = replica;
         this.layout = layout;
+        this.sessions = new SessionAccess(layout);
     }
 
     /** Adds the write of operations without conditions to a plan, and passes a linearizable snapshot of their keys to {@code use}. */
@@ -52,7 +60,8 @@ final class KvTxnExecutor {
         TxnMemory memory = new TxnMemory(replica.memory());
         return read(plan.caller(), operations, Freshness.LINEARIZABLE, memory)
                 .thenComposeAsync(
-                        snapshot -> {
+                        input -> {
+                            ConsulKvSnapshot snapshot = input.snapshot;
                             use.accept(snapshot);
                             KvTxnEvaluation evaluation =
                                     new KvTxnEvaluation(layout, snapshot, operations, key -> false, memory);
@@ -66,7 +75,7 @@ final class KvTxnExecutor {
                 .whenComplete((any, failure) -> memory.close());
     }
 
-    private CompletionStage<ConsulKvSnapshot> read(
+    private CompletionStage<Input> read(
             Caller caller, List<KvOperation> operations, Freshness freshness, TxnMemory memory) {
         // Within a stage, so that the caller releases the memory after any failure.
         return completedFuture(operations).thenCompose(same -> {
@@ -75,35 +84,53 @@ final class KvTxnExecutor {
                     .forEach(operation -> ConsulResponses.check(
                             ConsulLimits.KEY, operation.key().length()));
             memory.addKeys(operations);
-            Set<RangeRequest> ranges = ConsulKvSnapshot.requiredRanges(layout, operations);
             return replica.read(
                     caller,
                     requiredPermissions(operations),
                     freshness,
                     Length.LONG,
-                    store -> ConsulKvSnapshot.atNewest(
-                            store, layout, empty -> empty.read(store, ranges, memory::addRecord)));
+                    store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {
+                        Rights rights = replica.rights(caller);
+                        ConsulKvSnapshot found = empty.read(
+                                store, ConsulKvSnapshot.requiredRanges(layout, operations, rights), memory::addRecord);
+                        Set<String> foreign = operations.stream()
+                                .filter(KvOperation::needsSession)
+                                .map(KvOperation::session)
+                                .distinct()
+                                .filter(id -> !sessions.mayUse(store, found, id, rights))
+                                .collect(Collectors.toSet());
+                        return new Input(found.withoutSessions(foreign), rights);
+                    }));
         });
     }
 
-    /** The permissions that the operations require: on their keys and sessions, but not on companion records. */
+    /**
+     * The permissions that the operations require on their keys; none on companion records. A write also needs read
+     * permission, because its result depends on the stored value. A tree is filtered instead of refused.
+     */
     Need requiredPermissions(List<KvOperation> operations) {
-        TxnRequest.Builder needs = TxnRequest.newBuilder();
+        TxnRequest.Builder request = TxnRequest.newBuilder();
+        List<Need> needs = new ArrayList<>();
         for (KvOperation operation : operations) {
-            for (KeyRange range : layout.valueRanges(operation.key(), operation.isTreeOperation())) {
+            List<KeyRange> ranges = layout.valueRanges(operation.key(), operation.isTreeOperation());
+            if (operation.readsTree()) {
+                needs.add((rights, attached) ->
+                        ranges.stream().anyMatch(range -> Need.listing(range).isMetBy(rights, attached)));
+            } else {
+                ranges.forEach(range -> needs.add(operation.isRead() ? Need.reading(range) : Need.writing(range)));
+            }
+            for (KeyRange range : ranges) {
                 if (operation.isRead()) {
-                    needs.addSuccess(rangeOp(ConsulKvSnapshot.rangeRequest(range)));
+                    request.addSuccess(rangeOp(ConsulKvSnapshot.rangeRequest(range)));
                 } else if (operation.isTreeOperation()) {
-                    needs.addSuccess(KvTxnTranslator.deleteRange(range));
+                    request.addSuccess(KvTxnTranslator.deleteRange(range));
                 } else {
-                    needs.addSuccess(put(layout.storeKey(operation.key()), ByteString.EMPTY, 0));
+                    request.addSuccess(put(layout.storeKey(operation.key()), ByteString.EMPTY, 0));
                 }
             }
-            if (operation.needsSession()) {
-                needs.addSuccess(put(KvLayout.SESSIONS + operation.session(), ByteString.EMPTY, 0));
-            }
         }
-        return needs.getSuccessCount() == 0 ? Need.USER : Need.of(needs.build());
+        return new Need.OfRequest(
+                request.build(), (rights, attached) -> needs.stream().allMatch(need -> need.isMetBy(rights, attached)));
     }
 
     private static RequestOp rangeOp(RangeRequest range) {
@@ -129,7 +156,7 @@ final class KvTxnExecutor {
             TxnMemory memory = new TxnMemory(replica.memory());
             return read(caller, operations, attempt == 1 ? Freshness.LINEARIZABLE : Freshness.LOCAL, memory)
                     .thenComposeAsync(
-                            snapshot -> attempt(caller, operations, snapshot, memory, returnsResults, attempt > 1),
+                            input -> attempt(caller, operations, input, memory, returnsResults, attempt > 1),
                             memory::execute)
                     .thenApplyAsync(result -> result.map(render), memory::execute)
                     .whenComplete((any, failure) -> memory.close());
@@ -139,10 +166,11 @@ final class KvTxnExecutor {
     private CompletionStage<Optional<KvTxnResult>> attempt(
             Caller caller,
             List<KvOperation> operations,
-            ConsulKvSnapshot snapshot,
+            Input input,
             TxnMemory memory,
             boolean returnsResults,
             boolean isRetry) {
+        ConsulKvSnapshot snapshot = input.snapshot;
         KvTxnEvaluation evaluation = new KvTxnEvaluation(layout, snapshot, operations, key -> false, memory);
         if (evaluation.result().isFailed()) {
             return completedFuture(Optional.of(evaluation.result()));
@@ -156,9 +184,9 @@ final class KvTxnExecutor {
         if (returnsResults) {
             memory.checkReadAtCommit();
             txn.clearSuccess();
-            ConsulKvSnapshot.requiredRanges(layout, operations).forEach(range -> txn.addSuccess(rangeOp(range)));
-            txn.addAllSuccess(writes.txn().getSuccessList())
-                    .addAllCompare(repeatedTreesUnchanged(operations, snapshot));
+            ConsulKvSnapshot.requiredRanges(layout, operations, input.rights)
+                    .forEach(range -> txn.addSuccess(rangeOp(range)));
+            txn.addAllSuccess(writes.txn().getSuccessList()).addAllCompare(repeatedTreesUnchanged(operations, input));
         }
         AtomicWriteRequest write = toWrite(operations, txn.build());
         return AtomicWrites.execute(replica, effectiveCaller(caller, write, isUpgraded), write)
@@ -173,16 +201,18 @@ final class KvTxnExecutor {
     }
 
     /** A tree that is returned more than once must not grow before the commit, because its results would multiply. */
-    private List<Compare> repeatedTreesUnchanged(List<KvOperation> operations, ConsulKvSnapshot snapshot) {
+    private List<Compare> repeatedTreesUnchanged(List<KvOperation> operations, Input input) {
         List<String> trees = operations.stream()
-                .filter(operation -> operation.isTreeOperation() && operation.isRead())
+                .filter(KvOperation::readsTree)
                 .map(KvOperation::key)
                 .toList();
         return trees.stream()
                 .filter(tree -> trees.stream().filter(tree::startsWith).count() > 1)
                 .distinct()
-                .flatMap(tree -> layout.valueRanges(tree, true).stream())
-                .map(range -> StoreOps.unchangedSince(range, snapshot.revision()))
+                .flatMap(tree -> layout.readableRanges(tree, true, input.rights).stream())
+                .map(range -> KeyRange.between(
+                        range.from(), ConsulKvSnapshot.endOf(range).toByteArray()))
+                .map(range -> StoreOps.unchangedSince(range, input.snapshot.revision()))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Serves the session endpoints under {@code /v1/session}. */
-record SessionRoutes(ConsulSessionStore sessions, BlockingReads reads) {
+record SessionRoutes(ConsulSessionStore sessions, SessionAccess access, BlockingReads reads) {
     private static final long MIN_TTL_SECONDS = 10;
 
     private static final long DEFAULT_LOCK_DELAY_MILLIS = 15_000;
@@ -89,29 +90,43 @@ record SessionRoutes(ConsulSessionStore sessions, BlockingReads reads) {
         return sessions.destroy(request.caller(), request.parameter("id")).thenApply(ConsulResponses::ofBoolean);
     }
 
+    private CompletionStage<WebResponse> read(WebRequest request, BlockingReads.View view) {
+        KeyRange all = SessionAccess.ALL;
+        return reads.respond(
+                request,
+                new Need.OnRange(all, (rights, attached) -> !rights.isAnonymous() || access.maySeeAny(rights)),
+                new WaitGuard.Scope(all, rights -> access.maySeeAny(rights) ? List.of(all) : List.of()),
+                (store, empty, rights) -> {
+                    BlockingReads.IndexedResponse found = view.read(store, empty, rights);
+                    return new BlockingReads.IndexedResponse(
+                            ConsulResponses.markFiltered(!rights.isRoot(), rights, found.response()), found.index());
+                });
+    }
+
     private CompletionStage<WebResponse> info(WebRequest request) {
         String id = request.parameter("id");
-        KeyRange range = KvLayout.prefixRange(KvLayout.SESSIONS);
-        return reads.respond(request, Need.reading(range), List.of(range), (store, empty) -> {
-            ConsulKvSnapshot snapshot = empty.readSession(store, id);
-            ConsulSession session = snapshot.session(id);
-            if (session == null && snapshot.modRevision(KvLayout.SESSIONS + id) != 0) {
+        return read(request, (store, empty, rights) -> {
+            ConsulKvSnapshot found = empty.readSession(store, id);
+            ConsulSession stored = found.session(id);
+            boolean isVisible = (stored != null && SessionAccess.isListed(stored, rights))
+                    || access.mayUse(store, found, id, rights);
+            ConsulSession session = isVisible ? stored : null;
+            if (isVisible && session == null && found.modRevision(KvLayout.SESSIONS + id) != 0) {
                 throw new WebException(500, "the stored record of this session is malformed; destroy the session");
             }
             ArrayNode json = ConsulCatalogJson.array();
             return new BlockingReads.IndexedResponse(
-                    ConsulResponses.json(session == null ? json : json.add(session.toApiJson())), snapshot.revision());
+                    ConsulResponses.json(session == null ? json : json.add(session.toApiJson())), found.revision());
         });
     }
 
     private CompletionStage<WebResponse> list(WebRequest request, Predicate<ConsulSession> wanted) {
-        KeyRange range = KvLayout.prefixRange(KvLayout.SESSIONS);
-        return reads.respond(request, Need.reading(range), List.of(range), (store, empty) -> {
+        return read(request, (store, empty, rights) -> {
             RangeCursor cursor = new RangeCursor(store, StoreOps.prefix(KvLayout.SESSIONS), empty.revision());
             Stream<KeyValue> records = JsonStream.untilNull(cursor::next);
             WebResponse response = ConsulResponses.json(JsonStream.array(records, (json, record) -> {
                 ConsulSession session = ConsulSession.parse(record);
-                if (session != null && wanted.test(session)) {
+                if (session != null && SessionAccess.isListed(session, rights) && wanted.test(session)) {
                     json.writeTree(session.toApiJson());
                 }
             }));

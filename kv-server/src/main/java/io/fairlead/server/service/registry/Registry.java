@@ -412,21 +412,14 @@ public final class Registry {
     /** A snapshot, and a store revision at which it was current. The snapshot's own revision may be lower. */
     public record CurrentSnapshot(RegistrySnapshot snapshot, long storeRevision) {}
 
-    /** Like {@link #snapshot}, but even a local read includes every change that this member's store has. */
+    /**
+     * Like {@link #list}, but even a local read includes every change that this member's store has. The snapshot is not
+     * filtered yet, because that visits every service: pass on only what the caller {@linkplain
+     * RegistrySnapshot#readableBy may read}.
+     */
     public CompletionStage<CurrentSnapshot> currentSnapshot(Caller caller, KeyRange range, Freshness freshness) {
-        return currentSnapshot(caller, Need.reading(range), freshness);
-    }
-
-    /** Like {@link #currentSnapshot}, but filtered like {@link #list}. */
-    public CompletionStage<CurrentSnapshot> currentList(Caller caller, KeyRange range, Freshness freshness) {
-        return currentSnapshot(caller, Need.listing(range), freshness)
-                .thenApply(now ->
-                        new CurrentSnapshot(now.snapshot.readableBy(replica.rights(caller), range), now.storeRevision));
-    }
-
-    private CompletionStage<CurrentSnapshot> currentSnapshot(Caller caller, Need need, Freshness freshness) {
         Freshness needed = replica.isWhole() ? freshness : Freshness.LINEARIZABLE;
-        return replica.read(caller, need, needed, Length.SHORT, store -> store.currentRevision())
+        return replica.read(caller, Need.listing(range), needed, Length.SHORT, store -> store.currentRevision())
                 .thenCompose(revision -> snapshotFor(caller)
                         .thenCompose(any -> cache.awaitRevision(revision))
                         .thenApply(snapshot -> new CurrentSnapshot(snapshot, Math.max(revision, snapshot.revision()))));
