@@ -9,7 +9,6 @@ import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.TestMember;
-import io.fairlead.server.adapter.consul.ConsulCalls;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.io.ByteArrayOutputStream;
@@ -142,8 +141,7 @@ class ConcurrentUpdatesTest {
                     () -> assertThat(kv.members().get(0).server().replica().featureLevel())
                             .isEqualTo(FeatureLevel.SUPPORTED));
             HttpTester own = AdapterSupport.http(kv.members().get(0));
-            String session = new ConsulCalls(own).session("{}");
-            AdapterSupport.enableUsers(own, "app/", "/teams/app/", "@sys/v2/");
+            AdapterSupport.enableUsers(own, "app/", "/teams/app/");
             String token = AdapterSupport.token(own, "app");
             List<String> allowed = List.of(
                     "PUT /v1/kv/app/a?flags=1",
@@ -151,12 +149,8 @@ class ConcurrentUpdatesTest {
                     "DELETE /v1/kv/app/?recurse",
                     "PUT /v2/keys/teams/app/a?value=1",
                     "DELETE /v2/keys/teams/app/a");
-            List<String> denied = List.of(
-                    "PUT /v1/kv/other",
-                    "DELETE /v1/kv/app?recurse",
-                    "PUT /v1/kv/app/a?acquire=" + session,
-                    "PUT /v1/session/destroy/" + session,
-                    "PUT /v2/keys/teams/other?value=1");
+            List<String> denied =
+                    List.of("PUT /v1/kv/other", "DELETE /v1/kv/app?recurse", "PUT /v2/keys/teams/other?value=1");
 
             for (String call : allowed) {
                 assertThat(status(own, call, token)).as(call).isBetween(200, 201);

@@ -41,6 +41,7 @@ public final class Etcd2Module implements AdapterModule {
     public void start(AdapterContext context) {
         if (context.config().clients().hasV2()) {
             new KeysRoutes(context.replica()).addTo(context.routes());
+            context.replica().checkDirectWrites(NodeTree.DIRECTORY_MARKERS, new MarkerWriteCheck());
         }
     }
 }

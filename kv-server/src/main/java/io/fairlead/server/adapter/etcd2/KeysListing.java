@@ -3,10 +3,10 @@ package io.fairlead.server.adapter.etcd2;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.server.adapter.shared.RangesCursor;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
-import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.StoreOps;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,9 @@ final class KeysListing {
     private final NodeTree tree;
     private final KeysNode top;
     private final boolean isRecursive;
-    private final RangeCursor markers;
-    private final RangeCursor entries;
+    private final boolean isFiltered;
+    private final RangesCursor markers;
+    private final RangesCursor entries;
     private final Map<String, KeysNode> nodes = new TreeMap<>();
     private long readBytes;
     private long heapBytes;
@@ -43,6 +44,7 @@ final class KeysListing {
         this.tree = tree;
         this.top = found;
         this.isRecursive = isRecursive;
+        isFiltered = tree.isFiltered(path);
         markers = tree.below(NodeTree.DIRECTORY_MARKERS + path, true);
         entries = tree.below(path, false);
     }
@@ -96,7 +98,8 @@ final class KeysListing {
             String path = slash < 0 ? key : key.substring(0, slash);
             boolean isHidden = key.startsWith("/_", start);
             boolean isOwn = slash < 0 || slash == key.length() - 1;
-            if (!isHidden && (isOwn || (!isMarker && !nodes.containsKey(path)))) {
+            // The directories on the way to a marker have their own markers, but the caller may not see those.
+            if (!isHidden && (isOwn || ((!isMarker || isFiltered) && !nodes.containsKey(path)))) {
                 keep(isOwn && !isMarker ? KeysNode.of(entry) : KeysNode.implicitDirectory(path, entry));
             }
             if (slash < 0) {

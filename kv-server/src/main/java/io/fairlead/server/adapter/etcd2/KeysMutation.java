@@ -3,6 +3,8 @@ package io.fairlead.server.adapter.etcd2;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.PutRequest;
@@ -11,8 +13,9 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
+import io.fairlead.server.adapter.shared.RangesCursor;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.replica.RangeCursor;
+import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayList;
@@ -59,20 +62,25 @@ final class KeysMutation {
     /**
      * Builds the transaction, or throws {@link KeysException} if the request cannot succeed.
      *
+     * @param rights the caller's permissions
      * @param lease the lease for the node's TTL; 0 if it has none
      */
-    KeysMutation(KeysRequest request, NodeTree tree, long lease) {
+    KeysMutation(KeysRequest request, NodeTree tree, Rights rights, long lease) {
         this.request = request;
         this.tree = tree;
         boolean isInOrder = request.method().equals("POST");
         path = request.path() + (isInOrder ? String.format(Locale.ROOT, "/%020d", tree.revision() + 1) : "");
         Kind.ROOT.throwIf(path.isEmpty(), "/");
         before = tree.find(path);
+        if (before != null) {
+            requirePermission(rights, before.isDirectory()); // Before an error can quote the node.
+        }
         action = action(request);
         validate();
         boolean isDirectory = before != null
                 ? before.isDirectory() || (action.equals("set") && request.flag("dir"))
                 : request.flag("dir");
+        requirePermission(rights, isDirectory);
         key = isDirectory ? path + "/" : path;
         isUnconditional = !isDirectory && !request.flag(REFRESH) && action.matches("set|update|delete");
         if (isUnconditional) {
@@ -111,6 +119,13 @@ final class KeysMutation {
                 + hierarchyCompares.stream()
                         .mapToLong(Compare::getSerializedSize)
                         .sum());
+    }
+
+    private void requirePermission(Rights rights, boolean isDirectory) {
+        KeyRange keys = isDirectory ? StoreOps.range(path + "/") : NodeTree.rangeOf(path);
+        if (!rights.mayRead(keys) || !rights.mayWrite(keys)) {
+            throw new AuthException(rights.denial());
+        }
     }
 
     boolean isDeletion() {
@@ -227,7 +242,7 @@ final class KeysMutation {
     private void reassignChildLeases(long from, long to) {
         long bytes = 0;
         for (String directory : from == to ? List.<String>of() : List.of(path, NodeTree.DIRECTORY_MARKERS + path)) {
-            RangeCursor entries = tree.below(directory, true);
+            RangesCursor entries = tree.below(directory, true);
             for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
                 bytes += entry.getKey().size() + 24;
                 if (Etcd2Limits.TTL_CHANGE.isExceededBy(bytes)) {

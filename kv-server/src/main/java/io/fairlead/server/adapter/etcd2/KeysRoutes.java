@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
+import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -35,11 +37,13 @@ import java.util.stream.Collectors;
 /** Serves the etcd v2 API under {@code /v2}. */
 public final class KeysRoutes {
     private final Replica replica;
+    private final WaitGuard guard;
     private final UpdateQueues<String> appends = new UpdateQueues<>();
 
     /** Creates routes backed by the store of {@code replica}. */
     public KeysRoutes(Replica replica) {
         this.replica = replica;
+        this.guard = new WaitGuard(replica);
     }
 
     /** Adds the routes. */
@@ -93,22 +97,36 @@ public final class KeysRoutes {
         if (bytes <= MemoryBudget.SMALL_BYTES) {
             return completedFuture(KeysRequest.of(request));
         }
-        Need need = NodeTree.readPermission(KeysRequest.pathOf(request));
-        CompletionStage<Boolean> allowed = replica.allows(request.caller(), need)
-                ? completedFuture(true)
-                : replica.read(request.caller(), need, Freshness.LINEARIZABLE, Length.SHORT, any -> true);
-        return allowed.thenCompose(any -> WorkerPools.costly(bytes, () -> KeysRequest.of(request)));
+        return replica.require(request.caller(), permission(request.method(), KeysRequest.pathOf(request)))
+                .thenCompose(any -> WorkerPools.costly(bytes, () -> KeysRequest.of(request)));
     }
 
+    private static Need permission(String method, String path) {
+        return method.equals("GET") ? NodeTree.readPermission(path) : NodeTree.writePermission(path);
+    }
+
+    /** Reads the tree as the caller may see it. */
     private <T> CompletionStage<T> read(
             KeysRequest keysRequest, MemoryBudget.Account account, Function<NodeTree, T> read) {
         account.release(account.bytes()); // Nothing is left of an earlier attempt.
         return replica.read(
                 keysRequest.caller(),
-                NodeTree.readPermission(keysRequest.path()),
+                permission(keysRequest.method(), keysRequest.path()),
                 Freshness.LINEARIZABLE,
                 Length.LONG,
-                store -> read.apply(new NodeTree(store, store.currentRevision(), replica.memory(), account)));
+                store -> read.apply(new NodeTree(
+                        store,
+                        store.currentRevision(),
+                        replica.rights(keysRequest.caller()),
+                        replica.memory(),
+                        account)));
+    }
+
+    private CompletionStage<KeysMutation> prepare(KeysRequest keysRequest, MemoryBudget.Account account, long lease) {
+        return read(
+                keysRequest,
+                account,
+                tree -> new KeysMutation(keysRequest, tree.seenBy(Rights.ALL), tree.viewer(), lease));
     }
 
     private CompletionStage<WebResponse> get(KeysRequest keysRequest, MemoryBudget.Account account) {
@@ -117,8 +135,8 @@ public final class KeysRoutes {
         long from = keysRequest.index("waitIndex");
         CompletionStage<CompletionStage<KeysResult>> result = keysRequest.flag("wait")
                 ? read(keysRequest, account, tree -> tree)
-                        .thenApply(now ->
-                                KeysWatch.awaitEvent(from == 0 ? now.revision() + 1 : from, keysRequest, now, replica))
+                        .thenApply(now -> KeysWatch.awaitEvent(
+                                from == 0 ? now.revision() + 1 : from, keysRequest, now, replica, guard))
                 : read(
                         keysRequest,
                         account,
@@ -138,7 +156,7 @@ public final class KeysRoutes {
         if (keysRequest.ttl() == 0) {
             return write(keysRequest, account, 0);
         }
-        return read(keysRequest, account, tree -> new KeysMutation(keysRequest, tree, 0))
+        return prepare(keysRequest, account, 0)
                 .thenCompose(possible -> StoreOps.grantLease(replica, keysRequest.caller(), keysRequest.ttl()))
                 .thenCompose(lease -> write(keysRequest, account, lease));
     }
@@ -146,26 +164,27 @@ public final class KeysRoutes {
     private CompletionStage<WebResponse> write(KeysRequest keysRequest, MemoryBudget.Account account, long lease) {
         return OptimisticUpdate.run(
                 keysRequest.path(),
-                attempt -> read(keysRequest, account, tree -> new KeysMutation(keysRequest, tree, lease))
+                attempt -> prepare(keysRequest, account, lease)
                         .thenCompose(mutation -> commit(keysRequest.caller(), mutation)
                                 .thenCompose(response -> response.getSucceeded() && !mutation.isPreparatoryWrite
                                         ? mutation.respond(response, replica).thenApply(Optional::of)
                                         : completedFuture(Optional.empty()))));
     }
 
-    /** A user needs no permission for the hierarchy compares. During a rolling upgrade they may be omitted. */
+    /**
+     * The permission on the node covers its markers, the record of the action and the hierarchy compares. Members of the
+     * previous release check every key instead, so during a rolling upgrade those compares may be omitted.
+     */
     private CompletionStage<TxnResponse> commit(Caller caller, KeysMutation mutation) {
         TxnRequest own = mutation.txn.build();
         TxnRequest.Builder all = own.toBuilder().addAllCompare(mutation.hierarchyCompares);
         // A deletion also writes the record of its action, which a full store has to accept.
-        AtomicWriteRequest.Builder write =
-                AtomicWriteRequest.newBuilder().setTxn(all).setIgnoresQuota(mutation.isDeletion());
-        if (!replica.allows(caller, Need.of(all.build()))) {
-            if (replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES && replica.allows(caller, Need.of(own))) {
-                write.addPermissionKeys(ByteString.copyFromUtf8(mutation.key));
-            } else {
-                write.setTxn(own);
-            }
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder()
+                .setTxn(all)
+                .setIgnoresQuota(mutation.isDeletion())
+                .addPermissionKeys(ByteString.copyFromUtf8(mutation.key));
+        if (replica.featureLevel() < FeatureLevel.ATOMIC_WRITES && !replica.allows(caller, Need.of(all.build()))) {
+            write.setTxn(own);
         }
         return AtomicWrites.execute(replica, caller, write.build());
     }

@@ -1,12 +1,14 @@
 package io.fairlead.server.adapter.etcd2;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.WatchResponse;
@@ -14,6 +16,7 @@ import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
+import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.Caller;
@@ -31,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Waits for the first change to a path at or after a revision. In etcd v2 a revision is one event, regardless of how
+ * Waits for the first change to a path, at or after a revision, that the caller may read. In etcd v2 a revision is one event, regardless of how
  * many keys it changes.
  */
 final class KeysWatch implements ChangeListener {
@@ -46,17 +49,20 @@ final class KeysWatch implements ChangeListener {
     private final LongPoll.Waiter<Change> waiter;
     private final String path;
     private final boolean isRecursive;
+    private final Rights rights;
 
     /** An event without its values, which many watchers would otherwise keep at the same time. */
     private record Change(String key, long revision, boolean isDeleted) {}
 
-    private KeysWatch(KeysRequest request, LongPoll.Waiter<Change> waiter) {
+    private KeysWatch(KeysRequest request, Rights rights, LongPoll.Waiter<Change> waiter) {
+        this.rights = rights;
         this.waiter = waiter;
         path = request.path();
         isRecursive = request.flag("recursive");
     }
 
-    static CompletionStage<KeysResult> awaitEvent(long revision, KeysRequest request, NodeTree tree, Replica replica) {
+    static CompletionStage<KeysResult> awaitEvent(
+            long revision, KeysRequest request, NodeTree tree, Replica replica, WaitGuard guard) {
         // The parsed form is a second copy of the request.
         long formLength = request.form().all().stream()
                 .mapToLong(field ->
@@ -64,37 +70,56 @@ final class KeysWatch implements ChangeListener {
                 .sum();
         request.caller().reserveForWait(WATCH_BYTES + 8L * request.path().length() + 2 * formLength);
         CompletableFuture<KeysResult> result = new CompletableFuture<>();
-        awaitEvent(revision, request, tree, replica, result);
+        KeysRequest lasting = new KeysRequest(
+                request.method(), request.path(), request.form(), guard.outlivingLogin(request.caller()));
+        awaitEvent(revision, lasting, tree, replica, guard, result);
         return result;
     }
 
     /** Completes {@code result} directly, because a chain of stages would grow with every refresh that is skipped. */
     private static void awaitEvent(
-            long revision, KeysRequest request, NodeTree tree, Replica replica, CompletableFuture<KeysResult> result) {
-        var unused = LongPoll.withoutTimeout(request.caller())
-                .<Change>awaitChange(waiter -> new KeysWatch(request, waiter).open(replica, revision)::close)
-                .thenApply(
-                        change -> change.orElseThrow(() -> new KeysException(Kind.INTERNAL, "the client disconnected")))
-                .thenCompose(change -> replica.read(
-                                request.caller(),
-                                NodeTree.readPermission(request.path()),
-                                Freshness.LOCAL,
-                                Length.LONG,
-                                any -> toResult(change, tree.at(change.revision)))
-                        .thenAccept(found -> found.ifPresentOrElse(
-                                result::complete,
-                                () -> awaitEvent(change.revision + 1, request, tree, replica, result))))
+            long revision,
+            KeysRequest request,
+            NodeTree tree,
+            Replica replica,
+            WaitGuard guard,
+            CompletableFuture<KeysResult> result) {
+        Caller caller = request.caller();
+        String path = request.path();
+        WaitGuard.Scope scope = new WaitGuard.Scope(NodeTree.rangeOf(path), rights -> NodeTree.readable(path, rights));
+        LongPoll.ChangeSource<Change> changes =
+                waiter -> new KeysWatch(request, tree.viewer(), waiter).open(replica, revision)::close;
+        // Within a stage, because a limit of watches throws.
+        var unused = completedFuture(guard.guard(caller, tree.viewer(), scope, changes))
+                .thenCompose(LongPoll.withoutTimeout(caller)::awaitChange)
+                .thenCompose(change -> {
+                    Kind.INTERNAL.throwIf(caller.hasGivenUp(), "the client disconnected");
+                    return replica.read(caller, NodeTree.readPermission(path), Freshness.LOCAL, Length.LONG, any -> {
+                        NodeTree visible = tree.seenBy(replica.rights(caller));
+                        if (change.isEmpty() || !visible.isVisible(change.get().key)) {
+                            // The caller's permissions have changed.
+                            awaitEvent(revision, request, visible, replica, guard, result);
+                        } else {
+                            long changed = change.get().revision;
+                            toResult(change.get(), visible.at(changed))
+                                    .ifPresentOrElse(
+                                            result::complete,
+                                            () -> awaitEvent(changed + 1, request, visible, replica, guard, result));
+                        }
+                        return true;
+                    });
+                })
                 .exceptionally(failure -> {
                     boolean isCompacted = Failures.unwrap(failure) instanceof RefusedException refused
                             && refused.reason() == KvError.COMPACTED;
                     result.completeExceptionally(
                             isCompacted ? cleared(tree.store().compactedRevision()) : failure);
-                    return null;
+                    return false;
                 });
     }
 
     private WatchStream open(Replica replica, long revision) {
-        // The range includes siblings such as PATH-2, so the caller's permissions are checked when an event is found.
+        // The range includes siblings such as PATH-2, and keys that the caller may not read, so events are filtered.
         KeyRange range = KeyRange.between(
                 (path.isEmpty() ? "/" : path).getBytes(UTF_8),
                 isRecursive ? StoreOps.range(path + "/").to() : (path + "/\0").getBytes(UTF_8));
@@ -161,7 +186,9 @@ final class KeysWatch implements ChangeListener {
         try {
             WatchResponse.parseFrom(encoded).getEventsList().stream()
                     .filter(event -> event.getKv().getKey().size() <= MAX_KEY_BYTES
-                            && isWatched(KeysNode.of(event.getKv()).path()))
+                            && isWatched(KeysNode.of(event.getKv()).path())
+                            && rights.mayRead(KeyRange.of(
+                                    event.getKv().getKey().toStringUtf8().getBytes(UTF_8))))
                     .findFirst()
                     .ifPresent(event -> waiter.wake(new Change(
                             event.getKv().getKey().toStringUtf8(),

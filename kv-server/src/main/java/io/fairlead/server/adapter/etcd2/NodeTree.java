@@ -6,13 +6,16 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.server.adapter.etcd2.KeysException.Kind;
+import io.fairlead.server.adapter.shared.RangesCursor;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.StoreOps;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A view of the store at one revision as a tree of directories and files.
  *
+ * @param viewer the permissions by which nodes are hidden. A write must see all of them, to keep the tree consistent.
  * @param account the request's memory, in which what is read is reserved
  */
-record NodeTree(KvStore store, long revision, MemoryBudget memory, MemoryBudget.Account account) {
+record NodeTree(KvStore store, long revision, Rights viewer, MemoryBudget memory, MemoryBudget.Account account) {
     /**
      * The prefix of the markers for implicitly created directories. They are hidden from other clients, and keep a
      * directory in existence after its last file is deleted.
@@ -37,9 +41,39 @@ record NodeTree(KvStore store, long revision, MemoryBudget memory, MemoryBudget.
 
     private static final int UNRESERVED_BYTES = 8 << 10;
 
+    /** The keys of a node: that of a file, and those in a directory. The root is only a directory. */
+    private static List<KeyRange> keysOf(String path) {
+        KeyRange directory = StoreOps.range(path + "/");
+        return path.isEmpty() ? List.of(directory) : List.of(KeyRange.of(path.getBytes(UTF_8)), directory);
+    }
+
+    /** The keys of a node that a user may read. */
+    static List<KeyRange> readable(String path, Rights rights) {
+        return keysOf(path).stream()
+                .flatMap(keys -> rights.readable(keys).stream())
+                .toList();
+    }
+
+    /** Names a request for a path in limits and in the audit log. */
+    static KeyRange rangeOf(String path) {
+        return keysOf(path).get(0);
+    }
+
+    /** The requirement for reading a node, whose content is then filtered. */
     static Need readPermission(String path) {
-        return (permissions, attached) -> permissions.mayRead(StoreOps.range(path + "/"))
-                && (path.isEmpty() || permissions.mayRead(KeyRange.of(path.getBytes(UTF_8))));
+        return path.isEmpty()
+                ? Need.listing(rangeOf(path))
+                : new Need.OnRange(
+                        rangeOf(path),
+                        (rights, attached) -> !readable(path, rights).isEmpty());
+    }
+
+    /** The requirement for changing a node as a file or as a directory. {@link KeysMutation} checks which it is. */
+    static Need writePermission(String path) {
+        return new Need.OnRange(
+                rangeOf(path),
+                (rights, attached) -> keysOf(path).stream()
+                        .anyMatch(keys -> Need.writing(keys).isMetBy(rights, attached)));
     }
 
     /** The ancestors of a path, from the top down, without the root. */
@@ -51,7 +85,22 @@ record NodeTree(KvStore store, long revision, MemoryBudget memory, MemoryBudget.
     }
 
     NodeTree at(long otherRevision) {
-        return new NodeTree(store, otherRevision, memory, account);
+        return new NodeTree(store, otherRevision, viewer, memory, account);
+    }
+
+    NodeTree seenBy(Rights rights) {
+        return new NodeTree(store, revision, rights, memory, account);
+    }
+
+    /** A marker is visible with its directory. */
+    boolean isVisible(String key) {
+        String primary = key.startsWith(DIRECTORY_MARKERS) ? key.substring(DIRECTORY_MARKERS.length()) : key;
+        return viewer.isRoot() || key.equals(ACTION_KEY) || viewer.mayRead(KeyRange.of(primary.getBytes(UTF_8)));
+    }
+
+    /** Whether a directory may have hidden nodes. */
+    boolean isFiltered(String path) {
+        return !viewer.mayRead(StoreOps.range(path + "/"));
     }
 
     /** Reserves the memory for data that the request keeps until it has responded, unless that is little. */
@@ -72,18 +121,28 @@ record NodeTree(KvStore store, long revision, MemoryBudget memory, MemoryBudget.
         return first(StoreOps.key(key).setKeysOnly(true));
     }
 
-    private Optional<KeyValue> first(RangeRequest.Builder range) {
-        return Optional.ofNullable(new RangeCursor(store, range.setLimit(1), revision).next());
+    private Optional<KeyValue> first(RangeRequest.Builder key) {
+        return isVisible(key.getKey().toStringUtf8())
+                ? Optional.ofNullable(new RangeCursor(store, key.setLimit(1), revision).next())
+                : Optional.empty();
     }
 
-    /** All keys below a directory, at any depth, except the directory's own key. */
-    RangeCursor below(String path, boolean isKeysOnly) {
-        return new RangeCursor(
-                store,
-                StoreOps.prefix(path + "/")
-                        .setKey(ByteString.copyFromUtf8(path + "/\0"))
-                        .setKeysOnly(isKeysOnly),
-                revision);
+    /** The visible keys or markers below a directory, at any depth, except the directory's own. */
+    RangesCursor below(String path, boolean isKeysOnly) {
+        return new RangesCursor(store, visibleBelow(path), isKeysOnly, revision);
+    }
+
+    private List<KeyRange> visibleBelow(String path) {
+        String prefix = path.startsWith(DIRECTORY_MARKERS) ? DIRECTORY_MARKERS : "";
+        KeyRange directory = StoreOps.range(path.substring(prefix.length()) + "/");
+        return viewer.readable(directory.behind(directory.from())).stream()
+                .map(part -> KeyRange.between(
+                        concat(prefix, part.from()), concat(prefix, Objects.requireNonNull(part.to()))))
+                .toList();
+    }
+
+    private static byte[] concat(String prefix, byte[] key) {
+        return ByteString.copyFromUtf8(prefix).concat(ByteString.copyFrom(key)).toByteArray();
     }
 
     boolean isEmpty(String path) {
@@ -113,7 +172,10 @@ record NodeTree(KvStore store, long revision, MemoryBudget memory, MemoryBudget.
 
     Optional<KeysNode> findImplicit(String path) {
         return get(DIRECTORY_MARKERS + path + "/")
-                .or(() -> first(StoreOps.prefix(path + "/").setKeysOnly(true)))
+                .or(() -> get(path + "/"))
+                .or(() -> Optional.ofNullable(below(path, true).peek()))
+                .or(() -> Optional.ofNullable(
+                        isFiltered(path) ? below(DIRECTORY_MARKERS + path, true).peek() : null))
                 .map(inside -> KeysNode.implicitDirectory(path, inside));
     }
 }

@@ -1,0 +1,473 @@
+package io.fairlead.server.adapter.consul;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static io.fairlead.server.Teams.as;
+import static io.fairlead.server.adapter.consul.ConsulCalls.indexOf;
+import static io.fairlead.server.adapter.consul.ConsulCalls.ok;
+import static io.fairlead.server.adapter.consul.ConsulCalls.step;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.ecwid.consul.v1.ConsulClient;
+import com.ecwid.consul.v1.ConsulRawClient;
+import com.ecwid.consul.v1.QueryParams;
+import com.ecwid.consul.v1.agent.model.NewService;
+import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
+import com.ecwid.consul.v1.kv.model.PutParams;
+import com.ecwid.consul.v1.session.model.NewSession;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.Teams;
+import io.fairlead.server.TestMember;
+import io.fairlead.server.api.http.BasicAuthenticator;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Two teams, a read-only user and an anonymous caller share the Consul API and the etcd v2 API. */
+@Tag("extended")
+@Timeout(60)
+class ConsulTeamsTest {
+    private static final String FILTERED = "X-Consul-Results-Filtered-By-ACLs";
+    private static final String[] ANONYMOUS = {};
+
+    private static TestMember member;
+    private static HttpTester http;
+    private static Teams teams;
+    private static String sessionWithoutOwner;
+
+    @BeforeAll
+    static void start() throws IOException {
+        member = new TestMember("--enable-v2", "--bcrypt-cost=4", "--consul-key-prefix=/kv/");
+        http = new HttpTester(member.port());
+        sessionWithoutOwner = new ConsulCalls(http).session("{'TTL':'600s'}");
+        new ConsulCalls(http).put("b/old?acquire=" + sessionWithoutOwner, "");
+        teams = Teams.enable(http)
+                .user("a", "write service a-*")
+                .user("b", "write service b-*")
+                .user("discovers", "write service d-*", "read service *")
+                .user("ka", "write consul-key a/")
+                .user("kb", "write consul-key b/")
+                .user("reader", "read service *", "read consul-key *")
+                .role("public", "read service public-*", "read consul-key public/")
+                .anonymous("consul", "public")
+                .anonymous("etcd-v2", "public");
+        permit("old", "READWRITE", "@sys/consul/");
+        teams.grant("old", "write consul-key old/");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        member.close();
+    }
+
+    private static void permit(String newUser, String type, String prefix) {
+        String end = prefix.substring(0, prefix.length() - 1) + "0";
+        teams.user(newUser)
+                .call(
+                        "POST",
+                        "/v3/auth/role/grant",
+                        json("{'name':'%s','perm':{'permType':'%s','key':'%s','range_end':'%s'}}")
+                                .formatted(newUser, type, base64(prefix), base64(end)));
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+    }
+
+    private static Answer get(String[] who, String path) {
+        return http.send("GET", path, "", who);
+    }
+
+    private static Answer put(String[] who, String path) {
+        return put(who, path, "");
+    }
+
+    private static Answer put(String[] who, String path, String body) {
+        return http.send("PUT", path, json(body), who);
+    }
+
+    private static void register(String[] who, String service, String id) {
+        assertThat(put(
+                                who,
+                                "/v1/agent/service/register",
+                                "{'Name':'" + service + "','ID':'" + id + "','Check':{'TTL':'600s'}}")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private static String lock(String[] who, String key) {
+        String session =
+                ok(put(who, "/v1/session/create", "{'TTL':'600s'}")).path("ID").asText();
+        assertThat(put(who, "/v1/kv/" + key + "?acquire=" + session).body()).contains("true");
+        return session;
+    }
+
+    private static String holder(String key) {
+        return ok(get(teams.root(), "/v1/kv/" + key)).get(0).path("Session").asText();
+    }
+
+    private static ConsulClient client() {
+        return new ConsulClient(new ConsulRawClient("127.0.0.1", member.port()));
+    }
+
+    @Test
+    void a_client_with_one_service_grant_manages_its_service_by_id() {
+        register(as("b"), "b-hidden", "b-hidden");
+        String token = teams.token("a-client", "a");
+        NewService.Check check = new NewService.Check();
+        check.setTtl("600s");
+        NewService service = new NewService();
+        service.setName("a-shop");
+        service.setId("shop-1");
+        service.setCheck(check);
+
+        client().agentServiceRegister(service, token);
+        client().agentCheckPass("service:shop-1", null, token);
+
+        assertThat(ok(get(as("a"), "/v1/health/service/a-shop?passing"))).hasSize(1);
+        assertThat(client().getCatalogServices(CatalogServicesRequest.newBuilder()
+                                .setToken(token)
+                                .build())
+                        .getValue())
+                .containsKey("a-shop")
+                .doesNotContainKey("b-hidden");
+        assertThat(put(as("a"), "/v1/agent/service/maintenance/shop-1?enable=true")
+                        .status())
+                .isEqualTo(200);
+        assertThat(ok(get(as("a"), "/v1/health/service/a-shop?passing"))).isEmpty();
+        client().agentServiceDeregister("shop-1", token);
+        assertThat(ok(get(teams.root(), "/v1/health/service/a-shop"))).isEmpty();
+    }
+
+    @Test
+    void a_client_with_one_key_grant_takes_and_releases_a_lock() {
+        String token = teams.token("ka-client", "ka");
+        NewSession wanted = new NewSession();
+        wanted.setTtl("600s");
+        String session =
+                client().sessionCreate(wanted, QueryParams.DEFAULT, token).getValue();
+        PutParams acquire = new PutParams();
+        acquire.setAcquireSession(session);
+
+        assertThat(client().setKVValue("a/leader", "x", token, acquire).getValue())
+                .isTrue();
+        assertThat(client().renewSession(session, QueryParams.DEFAULT, token)
+                        .getValue()
+                        .getId())
+                .isEqualTo(session);
+        assertThat(get(as("ka"), "/v1/session/list").body()).contains(session);
+        assertThat(put(as("ka"), "/v1/kv/a/leader?release=" + session).body()).contains("true");
+        client().sessionDestroy(session, QueryParams.DEFAULT, token);
+        assertThat(ok(get(teams.root(), "/v1/session/info/" + session))).isEmpty();
+    }
+
+    @Test
+    void catalog_lists_are_filtered_even_if_a_response_is_cached() {
+        register(as("b"), "b-secret", "b-secret");
+        register(teams.root(), "public-web", "public-web");
+        for (String list : List.of(
+                "catalog/services",
+                "catalog/service/b-secret",
+                "catalog/node/127.0.0.1",
+                "health/service/b-secret",
+                "health/state/any",
+                "agent/services",
+                "agent/checks",
+                "agent/health/service/name/b-secret")) {
+            String path = "/v1/" + list;
+            assertThat(get(as("reader"), path).body()).as(path).contains("b-secret");
+            Answer filtered = get(as("a"), path);
+            assertThat(filtered.body()).as(path).doesNotContain("b-secret");
+            assertThat(filtered.headers().firstValue(FILTERED)).as(path).hasValue("true");
+            assertThat(get(ANONYMOUS, path).body()).as(path).doesNotContain("b-secret");
+            assertThat(get(as("b"), path).body()).as(path).contains("b-secret");
+            assertThat(get(teams.root(), path).headers().firstValue(FILTERED)).isEmpty();
+        }
+        Answer open = get(ANONYMOUS, "/v1/catalog/services");
+        assertThat(open.body()).contains("public-web");
+        assertThat(open.headers().firstValue(FILTERED)).isEmpty();
+        for (String call : List.of("service/deregister/b-secret", "check/pass/service:b-secret")) {
+            assertThat(put(as("a"), "/v1/agent/" + call).status()).isEqualTo(404);
+            assertThat(put(ANONYMOUS, "/v1/agent/" + call).status()).isEqualTo(404);
+            assertThat(put(as("reader"), "/v1/agent/" + call).status()).isEqualTo(403);
+        }
+    }
+
+    @Test
+    void another_team_cannot_take_over_an_id() {
+        String[] owner = as("discovers");
+        register(as("b"), "b-web", "web-1");
+        register(owner, "d-web", "web-1");
+        register(as("a"), "a-web", "web-1");
+
+        assertThat(put(owner, "/v1/agent/check/pass/service:web-1").status()).isEqualTo(200);
+
+        assertThat(ok(get(owner, "/v1/health/service/d-web?passing"))).hasSize(1);
+        assertThat(ok(get(owner, "/v1/health/service/b-web?passing"))).isEmpty();
+        assertThat(get(teams.root(), "/v1/agent/service/web-1").body()).contains("b-web");
+        assertThat(get(owner, "/v1/agent/service/web-1").body()).contains("d-web");
+        assertThat(ok(get(owner, "/v1/agent/services")).path("web-1").toString())
+                .contains("d-web");
+        assertThat(put(owner, "/v1/agent/service/deregister/web-1").status()).isEqualTo(200);
+        assertThat(put(owner, "/v1/agent/check/pass/service:web-1").status()).isEqualTo(404);
+        assertThat(get(owner, "/v1/catalog/services").body())
+                .contains("a-web", "b-web")
+                .doesNotContain("d-web");
+    }
+
+    @Test
+    void key_lists_are_filtered() {
+        put(as("ka"), "/v1/kv/a/own?flags=7", "1");
+        put(as("kb"), "/v1/kv/b/secret", "1");
+        put(teams.root(), "/v1/kv/public/open", "1");
+        String trees = "[" + step("get-tree", "") + "," + step("get-tree", "") + "," + step("set", "a/txn") + "]";
+
+        for (Answer list : List.of(
+                get(as("ka"), "/v1/kv/?recurse"), get(as("ka"), "/v1/kv/?keys"), put(as("ka"), "/v1/txn", trees))) {
+            assertThat(list.body()).contains("a/own").doesNotContain("b/", "public/");
+            assertThat(list.headers().firstValue(FILTERED)).hasValue("true");
+        }
+        assertThat(get(as("ka"), "/v1/kv/?recurse").body()).contains("\"Flags\":7");
+        assertThat(get(as("ka"), "/v1/kv/a/?keys").headers().firstValue(FILTERED))
+                .isEmpty();
+        assertThat(get(ANONYMOUS, "/v1/kv/?keys&separator=/").body()).isEqualTo("[\"public/\"]");
+        assertThat(get(as("ka"), "/v1/kv/b/?recurse").status()).isEqualTo(404);
+        assertThat(get(as("ka"), "/v1/kv/b/secret").status()).isEqualTo(403);
+        assertThat(get(as("ka"), "/v1/kv/b/missing").status()).isEqualTo(403);
+        assertThat(put(as("reader"), "/v1/kv/b/secret", "1").status()).isEqualTo(403);
+    }
+
+    @Test
+    void a_user_who_may_only_write_cannot_guess_a_value() {
+        permit("blind", "WRITE", "/kv/guess/");
+        put(teams.root(), "/v1/kv/guess/pin", "1");
+
+        assertThat(put(as("blind"), "/v1/kv/guess/pin", "1").status()).isEqualTo(403);
+        assertThat(http.send("POST", "/v1/import", json("[{'key':'guess/pin','value':'MQ=='}]"), as("blind"))
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void a_session_is_unknown_to_other_users() {
+        String session = lock(as("kb"), "b/leader");
+        teams.user("shares", "write consul-key b/");
+
+        for (String user : List.of("ka", "old", "shares")) {
+            assertThat(get(as(user), "/v1/session/list").body()).doesNotContain(session);
+            assertThat(ok(get(as(user), "/v1/session/info/" + session))).isEmpty();
+            assertThat(put(as(user), "/v1/session/renew/" + session).status()).isEqualTo(404);
+            assertThat(put(as(user), "/v1/session/destroy/" + session).status()).isEqualTo(200);
+        }
+        assertThat(put(as("ka"), "/v1/kv/a/x?acquire=" + session).body()).contains("invalid session");
+        assertThat(put(as("shares"), "/v1/kv/b/leader?release=" + session).body())
+                .contains("false");
+        assertThat(put(as("reader"), "/v1/session/create").status()).isEqualTo(403);
+        assertThat(put(ANONYMOUS, "/v1/session/create").status()).isEqualTo(403);
+        assertThat(holder("b/leader")).isEqualTo(session);
+        assertThat(put(teams.root(), "/v1/session/renew/" + session).status()).isEqualTo(200);
+        put(teams.root(), "/v1/session/destroy/" + session);
+        assertThat(holder("b/leader")).isEmpty();
+    }
+
+    @Test
+    void a_role_on_the_records_cannot_change_them_through_the_etcd_api() {
+        String session = lock(as("kb"), "b/guarded");
+        String[] old = Teams.bearer(teams.token("old-client", "old"));
+        String held = json("{'key':'" + base64("@sys/consul/held/b/guarded") + "'}");
+        String record = json("{'key':'" + base64("@sys/consul/sessions/" + session) + "'}");
+        Map<String, String> calls = Map.of(
+                "kv/put",
+                held,
+                "kv/deleterange",
+                record,
+                "kv/txn",
+                json("{'success':[{'request_delete_range':" + held + "}]}"));
+        calls.forEach((path, body) -> assertThat(
+                        http.send("POST", "/v3/" + path, body, old).status())
+                .as(path)
+                .isEqualTo(403));
+        for (String kind : List.of("held", "resting")) {
+            JsonNode stored = teams.call(
+                            "POST",
+                            "/v3/kv/range",
+                            json("{'key':'" + base64("@sys/consul/" + kind + "/b/guarded") + "'}"))
+                    .json();
+            String lease = json("{'ID':'" + stored.at("/kvs/0/lease").asText() + "'}");
+            assertThat(http.send("POST", "/v3/lease/revoke", lease, old).status())
+                    .isEqualTo(403);
+        }
+
+        assertThat(holder("b/guarded")).isEqualTo(session);
+        assertThat(lock(as("old"), "old/leader")).isEqualTo(holder("old/leader"));
+    }
+
+    @Test
+    void a_session_without_an_owner_belongs_to_the_writers_of_its_keys() {
+        assertThat(put(as("ka"), "/v1/session/renew/" + sessionWithoutOwner).status())
+                .isEqualTo(404);
+        put(as("ka"), "/v1/session/destroy/" + sessionWithoutOwner);
+        put(as("old"), "/v1/session/destroy/" + sessionWithoutOwner);
+        assertThat(put(as("old"), "/v1/session/renew/" + sessionWithoutOwner).status())
+                .isEqualTo(200);
+        assertThat(put(as("kb"), "/v1/session/renew/" + sessionWithoutOwner).status())
+                .isEqualTo(200);
+
+        put(as("kb"), "/v1/session/destroy/" + sessionWithoutOwner);
+
+        assertThat(holder("b/old")).isEmpty();
+    }
+
+    @Test
+    void a_session_ends_with_its_owner_or_with_the_permission_on_its_key() {
+        teams.user("leaves", "write consul-key leaves/")
+                .user("shrinks", "write consul-key stays/")
+                .role("extra", "write consul-key extra/");
+        teams.call("POST", "/v3/auth/user/grant", json("{'user':'shrinks','role':'extra'}"));
+        lock(as("leaves"), "leaves/x");
+        lock(as("shrinks"), "extra/x");
+        String kept = lock(as("shrinks"), "stays/x");
+
+        teams.deleteUser("leaves");
+        teams.call("POST", "/v3/auth/role/delete", json("{'role':'extra'}"));
+
+        eventually(() -> assertThat(holder("leaves/x") + holder("extra/x")).isEmpty());
+        assertThat(holder("stays/x")).isEqualTo(kept);
+    }
+
+    @Test
+    void an_anonymous_role_that_may_write_can_register_and_lock() {
+        teams.role("legacy", "write service legacy", "write consul-key legacy/").anonymous("consul", "legacy");
+        try {
+            register(ANONYMOUS, "legacy", "legacy-1");
+            String session = lock(ANONYMOUS, "legacy/leader");
+
+            assertThat(put(ANONYMOUS, "/v1/agent/check/pass/service:legacy-1").status())
+                    .isEqualTo(200);
+            assertThat(put(ANONYMOUS, "/v1/session/renew/" + session).status()).isEqualTo(200);
+            assertThat(put(as("ka"), "/v1/session/renew/" + session).status()).isEqualTo(404);
+        } finally {
+            teams.anonymous("consul", "public");
+        }
+        eventually(() -> assertThat(holder("legacy/leader")).isEmpty());
+    }
+
+    @Test
+    void a_session_ends_when_its_token_is_revoked() {
+        String token = teams.call("POST", "/auth/v1/tokens", json("{'name':'revoked','role':'ka'}"))
+                .json()
+                .path("token")
+                .asText();
+        lock(Teams.bearer(token), "a/revoked");
+
+        teams.call("DELETE", "/auth/v1/tokens/revoked", "");
+
+        eventually(() -> assertThat(holder("a/revoked")).isEmpty());
+    }
+
+    @Test
+    void waits_count_as_watches_and_end_with_the_permissions() {
+        teams.user("waits", "write consul-key waits/", "write service waits");
+        teams.call(
+                "POST",
+                "/v3/kv/put",
+                json("{'key':'%s','value':'%s'}").formatted(base64("@sys/limits/user/waits"), base64("watches=4")));
+        String block = "index=" + indexOf(get(as("waits"), "/v1/kv/?keys"));
+        List<CompletableFuture<Answer>> waits = Stream.of(
+                        "/v1/kv/?keys&" + block,
+                        "/v1/catalog/services?" + block,
+                        "/v1/session/list?" + block,
+                        "/v2/keys/kv?wait=true&recursive=true",
+                        "/v2/keys/kv/waits/x?wait=true")
+                .map(path ->
+                        CompletableFuture.supplyAsync(() -> get(as("waits"), path), run -> new Thread(run).start()))
+                .toList();
+        CompletableFuture.anyOf(waits.toArray(CompletableFuture<?>[]::new)).join();
+
+        put(as("kb"), "/v1/kv/b/unseen", "1");
+        register(as("b"), "b-unseen", "b-unseen");
+        teams.call("POST", "/v3/auth/role/delete", json("{'role':'waits'}"));
+
+        assertThat(waits.stream().map(wait -> wait.join().status())).containsExactlyInAnyOrder(429, 403, 403, 403, 403);
+    }
+
+    @Test
+    void a_token_is_accepted_in_every_place() {
+        String imported = "5f1f8c1e-6a3b-4c55-9d7e-0123456789ab";
+        teams.call("POST", "/auth/v1/tokens", json("{'name':'imported','user':'ka','token':'" + imported + "'}"));
+        put(as("ka"), "/v1/kv/a/token", "1");
+        put(teams.root(), "/v1/kv/public/token", "1");
+
+        Map.of(imported, "a/token", "ka:ka", "a/token", "anonymous", "public/token")
+                .forEach((token, key) -> {
+                    String path = "/v1/kv/" + key;
+                    assertThat(get(new String[] {"X-Consul-Token", token}, path).status())
+                            .isEqualTo(200);
+                    assertThat(get(Teams.bearer(token), path).status()).isEqualTo(200);
+                    assertThat(get(new String[] {"X-Consul-Token", ""}, path + "?token=" + token)
+                                    .status())
+                            .isEqualTo(200);
+                });
+        assertThat(get(Teams.bearer("ka:wrong"), "/v1/kv/public/token").status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void the_v2_api_needs_only_a_permission_on_the_keys_and_filters_directories() {
+        teams.user("va", "write consul-key v2/a/").user("vb", "write consul-key v2/b/");
+        String keys = "/v2/keys/kv/v2";
+        long before = indexOf(get(teams.root(), "/v1/kv/?keys"));
+        assertThat(put(as("vb"), keys + "/b/dir/secret?value=1").status()).isEqualTo(201);
+        assertThat(put(as("va"), keys + "/a/dir/own?value=1&ttl=600").status()).isEqualTo(201);
+        assertThat(http.send("POST", keys + "/a?value=1", "", as("va")).status())
+                .isEqualTo(201);
+
+        assertThat(get(as("va"), "/v2/keys/?recursive=true").body())
+                .contains("/kv/v2/a/dir/own")
+                .doesNotContain("/b");
+        assertThat(get(as("va"), keys).body()).contains("/kv/v2/a").doesNotContain("/b");
+        assertThat(get(as("va"), keys + "?wait=true&recursive=true&waitIndex=" + (before + 1))
+                        .body())
+                .contains("/a/dir/own");
+        assertThat(get(as("reader"), keys + "/b/dir/secret").status()).isEqualTo(200);
+        String token = teams.token("vb-client", "vb");
+        assertThat(get(Teams.bearer(token), keys + "/b/dir/secret").status()).isEqualTo(200);
+        String[] asPassword = {"Authorization", BasicAuthenticator.basicHeader("any:" + token)};
+        assertThat(get(asPassword, keys + "/b/dir/secret").status()).isEqualTo(200);
+        assertThat(get(ANONYMOUS, "/v2/keys/?recursive=true").body())
+                .contains("\"get\"")
+                .doesNotContain("/v2");
+        assertThat(get(as("va"), keys + "/b/dir").status()).isEqualTo(403);
+        assertThat(get(as("va"), keys + "/b/missing").status()).isEqualTo(403);
+        assertThat(put(as("reader"), keys + "/b/x?value=1").status()).isEqualTo(403);
+        assertThat(put(ANONYMOUS, keys + "/b/x?value=1").status()).isEqualTo(401);
+        assertThat(http.send("DELETE", keys + "?recursive=true", "", as("va")).status())
+                .isEqualTo(403);
+        assertThat(http.send("DELETE", keys + "/a?recursive=true", "", as("va")).status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void a_permission_on_a_v2_directory_does_not_cover_a_file_of_that_name() {
+        teams.user("vc", "write consul-key file/");
+        put(teams.root(), "/v2/keys/kv/file?value=secret");
+
+        assertThat(get(as("vc"), "/v2/keys/kv/file").status()).isEqualTo(404);
+        assertThat(put(as("vc"), "/v2/keys/kv/file?prevValue=guess&value=x").status())
+                .isEqualTo(403);
+    }
+}
