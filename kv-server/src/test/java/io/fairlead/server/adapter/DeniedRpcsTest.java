@@ -80,7 +80,10 @@ class DeniedRpcsTest {
                                     .getValue()
                                     .toStringUtf8())
                             .as(type)
-                            .contains("\"errorCode\":403", refusal);
+                            .contains(
+                                    who.equals("small") && type.equals("ServiceList")
+                                            ? List.of("\"serviceNames\":[]") // A user's lists are filtered.
+                                            : List.of("\"errorCode\":403", refusal));
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.Objects.requireNonNull;
 
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.ConfigCenter;
@@ -10,6 +11,7 @@ import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,20 +20,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * The configuration listeners on this member. All listeners of a document share one store watch.
+ * The configuration listeners on this member. All listeners of a document share one store watch, so each
+ * must check its owner's permission before it notifies a client.
  *
  * <p><b>Threads:</b> thread-safe; listeners run on the watch thread.
  */
 final class ConfigListenerRegistry {
 
     private final ConfigCenter center;
+    private final NacosAccess access;
     private final Map<DocumentId, SharedWatch> watches = new ConcurrentHashMap<>();
 
-    /** The documents that differ from the client's copies at a revision. */
-    record Comparison(List<DataId> changed, long revision) {}
+    /** The readable documents, those of them that differ from the client's copies at a revision, and the others. */
+    record Comparison(List<DataId> readable, List<DataId> changed, List<DataId> denied, long revision) {}
 
-    ConfigListenerRegistry(ConfigCenter center) {
+    ConfigListenerRegistry(ConfigCenter center, NacosAccess access) {
         this.center = center;
+        this.access = access;
     }
 
     /** Throws if a listen request names too many documents. */
@@ -42,13 +47,32 @@ final class ConfigListenerRegistry {
         }
     }
 
-    /** Compares digests; that of a missing document is empty. Requires read permission on all the documents. */
+    /**
+     * Compares digests; that of a missing document is empty. Fails only if the caller may read none of the documents,
+     * because clients put all their listeners into one request. An unreadable document counts as unchanged: if it were
+     * reported, the client would fail to read it and ask again without a pause.
+     */
     CompletionStage<Comparison> compare(NacosConfigClient reader, Map<DataId, String> digests) {
+        Rights rights = access.replica().rights(reader.caller());
+        List<DataId> readable = new ArrayList<>();
+        List<DataId> denied = new ArrayList<>();
+        digests.keySet().forEach(one -> (rights.isRoot() || rights.mayRead(one.range()) ? readable : denied).add(one));
+        if (readable.isEmpty()) {
+            return compare(reader, digests, denied, List.of()); // The read decides, with the latest permissions.
+        }
+        if (!denied.isEmpty()) {
+            var unused = access.requireRead(
+                    reader.caller(), denied.stream().map(DataId::id).toList()); // For the audit log.
+        }
+        return compare(reader, digests, readable, denied);
+    }
 
-        List<DataId> dataIds = List.copyOf(digests.keySet());
+    private CompletionStage<Comparison> compare(
+            NacosConfigClient reader, Map<DataId, String> digests, List<DataId> dataIds, List<DataId> denied) {
         return center.readWithoutContent(
                         reader.caller(), dataIds.stream().map(DataId::id).toList())
                 .thenApply(found -> new Comparison(
+                        dataIds,
                         IntStream.range(0, dataIds.size())
                                 .filter(i -> !reader.selectVersion(found.get(i))
                                         .map(DocumentVersion::md5)
@@ -56,6 +80,7 @@ final class ConfigListenerRegistry {
                                         .equals(digests.get(dataIds.get(i))))
                                 .mapToObj(dataIds::get)
                                 .toList(),
+                        denied,
                         found.isEmpty() ? 0 : found.get(0).revision()));
     }
 

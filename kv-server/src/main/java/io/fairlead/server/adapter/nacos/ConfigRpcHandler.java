@@ -5,14 +5,32 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.service.configcenter.DocumentVersion;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Handles Nacos configuration requests over gRPC. */
-record ConfigRpcHandler(NacosConfigService documents, ConfigListenerRegistry listeners) {
+record ConfigRpcHandler(Replica replica, NacosConfigService documents, ConfigListenerRegistry listeners) {
     private static final int CONFIG_NOT_FOUND = 300;
+
+    /**
+     * Identifies a listener on its connection.
+     *
+     * @param isDenied whether it only waits for the permission. It then watches nothing, and does not count toward the
+     *     limits of a document that belongs to others.
+     */
+    private record Subject(ClientOwner owner, DataId document, boolean isDenied) {
+        long bytes() {
+            return document.listenerBytes();
+        }
+    }
 
     private static DataId parseDataId(JsonNode json) {
         return new DataId(
@@ -73,24 +91,55 @@ record ConfigRpcHandler(NacosConfigService documents, ConfigListenerRegistry lis
                 context -> digests.put(parseDataId(context), context.path("md5").asText("")));
         NacosMessage response = NacosMessage.success("ConfigChangeBatchListenResponse");
         ArrayNode changed = response.json().putArray("changedConfigs");
+        ClientOwner owner = connection.ownerOf(replica, request.caller());
         if (!request.json().path("listen").asBoolean(true)) {
-            digests.keySet().forEach(connection::unsubscribe);
+            subjects(owner, digests.keySet(), false).forEach(connection::unsubscribe);
+            subjects(owner, digests.keySet(), true).forEach(connection::unsubscribe);
             return completedFuture(response);
         }
         return listeners.compare(request.reader(), digests).thenApply(comparison -> {
-            connection.subscribeAll(
-                    digests.keySet(),
-                    DataId::listenerBytes,
-                    one -> listeners.add(one.id(), comparison.revision(), () -> pushChange(connection, one)));
+            try {
+                subscribe(connection, owner, comparison);
+            } catch (ReplicaException | LimitExceededException e) {
+                // A client repeats refused listeners in every request, which must not hide the changes of the others.
+                if (subjects(owner, comparison.changed(), false).stream().noneMatch(connection::isSubscribed)) {
+                    throw e;
+                }
+            }
             comparison.changed().forEach(one -> writeDataId(one, changed.addObject()));
             return response;
         });
     }
 
-    private static void pushChange(NacosConnection connection, DataId changed) {
-        NacosMessage push = NacosMessage.push("ConfigChangeNotifyRequest");
-        writeDataId(changed, push.json());
-        connection.push(changed, push, () -> pushChange(connection, changed));
+    private static List<Subject> subjects(ClientOwner owner, Collection<DataId> documents, boolean isDenied) {
+        return documents.stream().map(one -> new Subject(owner, one, isDenied)).toList();
+    }
+
+    private void subscribe(
+            NacosConnection connection, ClientOwner owner, ConfigListenerRegistry.Comparison comparison) {
+        subjects(owner, comparison.denied(), false).forEach(connection::unsubscribe);
+        subjects(owner, comparison.readable(), true).forEach(connection::unsubscribe);
+        connection.subscribeAll(
+                subjects(owner, comparison.readable(), false),
+                Subject::bytes,
+                one -> owner.countWatch(one.document.range()),
+                one -> listeners.add(one.document.id(), comparison.revision(), () -> pushChange(connection, one)));
+        // The client believes that it listens. A notification makes it ask again when it has the permission.
+        List<Subject> denied = subjects(owner, comparison.denied(), true);
+        connection.subscribeAll(denied, Subject::bytes, one -> () -> {}, one -> () -> {});
+        denied.forEach(one -> pushChange(connection, one));
+    }
+
+    private static void pushChange(NacosConnection connection, Subject changed) {
+        Runnable resend = () -> pushChange(connection, changed);
+        KeyRange range = changed.document.range();
+        if (changed.isDenied ? changed.owner.rights().mayRead(range) : changed.owner.mayStillRead(range)) {
+            NacosMessage push = NacosMessage.push("ConfigChangeNotifyRequest");
+            writeDataId(changed.document, push.json());
+            connection.push(changed, push, resend);
+        } else {
+            connection.withhold(changed, resend);
+        }
     }
 
     private static void writeDataId(DataId one, ObjectNode json) {

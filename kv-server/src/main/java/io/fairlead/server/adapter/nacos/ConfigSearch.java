@@ -8,6 +8,7 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
@@ -18,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/** Searches the documents of a namespace by name and group. A page includes content, so it is streamed. */
-record ConfigSearch(ConfigCenter center) {
+/** Searches the readable documents of a namespace by name and group. A page includes content, so it is streamed. */
+record ConfigSearch(Replica replica, ConfigCenter center) {
     /** Few enough that the largest documents fit into one read. */
     private static final int DOCUMENTS_PER_READ = 4;
 
@@ -28,6 +29,7 @@ record ConfigSearch(ConfigCenter center) {
         Predicate<String> group = wildcard(request.param("group"));
         long skipped = (request.pageNumber() - 1) * request.pageSize();
         long end = skipped + request.pageSize();
+        Caller owner = replica.ownerOf(request.caller());
         AtomicInteger found = new AtomicInteger();
         // All matches are counted, but only those of the page are kept.
         return center.list(
@@ -52,7 +54,12 @@ record ConfigSearch(ConfigCenter center) {
                     }
                     String head =
                             NacosConfigRoutes.pageHead(request, found.get()).toString();
-                    return new Page(center, head, page)
+                    return new Page(
+                                    center,
+                                    head,
+                                    page,
+                                    id -> replica.rights(owner)
+                                            .mayRead(DocumentScope.of(id).range()))
                             .toBody()
                             .thenApply(body -> WebResponse.of(200, NacosHttpApi.JSON, body));
                 });
@@ -77,19 +84,21 @@ record ConfigSearch(ConfigCenter center) {
         };
     }
 
-    /** Reads as the server: the listing has authorized the caller, and a rate limit must not cut a response short. */
+    /** Reads as the server, because a rate limit must not cut a response short, and checks each document itself. */
     private static final class Page implements BodySource {
         private final ConfigCenter center;
 
         private final List<DocumentId> ids;
+        private final Predicate<DocumentId> isReadable;
         private StringBuilder text = new StringBuilder();
         private int position;
         private boolean hasItems;
 
-        Page(ConfigCenter center, String head, List<DocumentId> ids) {
+        Page(ConfigCenter center, String head, List<DocumentId> ids, Predicate<DocumentId> isReadable) {
             this.center = center;
             text.append(head, 0, head.length() - 1).append(",\"pageItems\":[");
             this.ids = ids;
+            this.isReadable = isReadable;
         }
 
         /** Returns a plain body if the page is small. */
@@ -119,7 +128,7 @@ record ConfigSearch(ConfigCenter center) {
 
         private void append(DocumentSnapshot one) {
             position++;
-            if (one.isPublished()) {
+            if (one.isPublished() && isReadable.test(one.id())) {
                 text.append(hasItems ? "," : "")
                         .append(NacosConfigRoutes.toJson(
                                 one.id(), one.requireDocument().current()));

@@ -3,23 +3,28 @@ package io.fairlead.server.adapter.nacos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ForwardingCaller;
 import io.fairlead.server.replica.LongPoll;
+import io.fairlead.server.replica.Owner;
+import io.fairlead.server.replica.Replica;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringTokenizer;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles Nacos 1 long polling: a client sends document digests and gets a response when one differs. No thread is
  * blocked.
  */
-record LongPollHandler(ConfigListenerRegistry listeners) {
+record LongPollHandler(Replica replica, ConfigListenerRegistry listeners) {
     private static final String WORD_SEPARATOR = "\2";
     private static final String LINE_SEPARATOR = "\1";
 
@@ -38,7 +43,8 @@ record LongPollHandler(ConfigListenerRegistry listeners) {
         long waitMillis = request.headers().isEnabled("Long-Pulling-Timeout-No-Hangup")
                 ? 0
                 : Math.min(timeout - RESPONSE_MARGIN_MILLIS, MAX_WAIT_MILLIS);
-        NacosConfigClient reader = request.reader();
+        NacosConfigClient reader =
+                new NacosHttpRequest(request.form(), request.headers(), outlivingToken(request.caller())).reader();
         if (waitMillis > 0) {
             reader.caller()
                     .reserveForWait(digests.keySet().stream()
@@ -49,7 +55,7 @@ record LongPollHandler(ConfigListenerRegistry listeners) {
                 .readUntil(
                         () -> listeners.compare(reader, digests),
                         comparison -> !comparison.changed().isEmpty(),
-                        comparison -> changesAfter(digests.keySet(), comparison.revision()))
+                        comparison -> changesAfter(reader.caller(), comparison.readable(), comparison.revision()))
                 .thenApply(ConfigListenerRegistry.Comparison::changed)
                 .thenApply(changed -> {
                     if (timeout >= 0) {
@@ -63,6 +69,17 @@ record LongPollHandler(ConfigListenerRegistry listeners) {
                             .withHeader("Probe-Modify-Response", old)
                             .withHeader("Probe-Modify-Response-New", encode(changed));
                 });
+    }
+
+    /** The login token may expire during the wait. Unlike its bare owner, this caller can still be canceled. */
+    private Caller outlivingToken(Caller request) {
+        Owner owner = replica.ownerOf(request).owner();
+        return new ForwardingCaller(request) {
+            @Override
+            public @Nullable Owner owner() {
+                return owner;
+            }
+        };
     }
 
     static Map<DataId, String> parseDigests(String input) {
@@ -96,11 +113,22 @@ record LongPollHandler(ConfigListenerRegistry listeners) {
                 UTF_8);
     }
 
-    private LongPoll.ChangeSource<DataId> changesAfter(Set<DataId> documents, long revision) {
+    private LongPoll.ChangeSource<DataId> changesAfter(Caller caller, List<DataId> documents, long revision) {
         return waiter -> {
-            List<Runnable> removals = documents.stream()
-                    .map(document -> listeners.add(document.id(), revision, () -> waiter.wake(document)))
-                    .toList();
+            List<Runnable> removals = new ArrayList<>();
+            try {
+                for (DataId document : documents) {
+                    removals.add(replica.countWatch(caller, document.range()));
+                    removals.add(listeners.add(document.id(), revision, () -> {
+                        // Even a refusal would reveal when the document changed.
+                        if (replica.rights(caller).mayRead(document.range())) {
+                            waiter.wake(document);
+                        }
+                    }));
+                }
+            } catch (RuntimeException e) {
+                waiter.fail(e);
+            }
             return () -> removals.forEach(Runnable::run);
         };
     }

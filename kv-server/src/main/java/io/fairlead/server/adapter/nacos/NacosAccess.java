@@ -3,14 +3,15 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.service.configcenter.DocumentId;
+import io.fairlead.server.service.configcenter.DocumentScope;
+import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -20,19 +21,23 @@ record NacosAccess(Replica replica) {
     private static final int MAX_INLINE_BYTES = 64 << 10;
 
     /** Fails unless the caller has a permission. Success is neither rate-limited nor audited: the request itself is. */
-    CompletionStage<Boolean> require(Caller caller, Need need) {
-        return replica.allows(caller, need)
-                ? completedFuture(true)
-                : replica.read(caller, need, Freshness.LOCAL, Length.SHORT, store -> true);
+    CompletionStage<?> require(Caller caller, Need need) {
+        return replica.require(caller, need);
     }
 
-    /** Fails unless the caller may write a key of the store. */
-    CompletionStage<Boolean> requireWrite(Caller caller, String key) {
-        return require(
-                caller,
-                Need.of(TxnRequest.newBuilder()
-                        .addSuccess(StoreOps.put(key, ByteString.EMPTY, 0))
-                        .build()));
+    /** Fails unless the caller may change some instance of a service, for requests that may turn out to change none. */
+    CompletionStage<?> requireAnyWrite(Caller caller, NacosServiceName service) {
+        KeyRange range = service.range();
+        return require(caller, new Need.OnRange(range, (rights, attached) -> rights.mayWriteAny(range)));
+    }
+
+    /** Fails unless the caller may read all of these documents. */
+    CompletionStage<?> requireRead(Caller caller, Collection<DocumentId> documents) {
+        TxnRequest.Builder reads = TxnRequest.newBuilder();
+        documents.forEach(id -> reads.addSuccessBuilder()
+                .getRequestRangeBuilder()
+                .setKey(ByteString.copyFrom(DocumentScope.of(id).range().from())));
+        return require(caller, Need.of(reads.build()));
     }
 
     /** Runs a parser on a thread that suits the size of its input. */

@@ -33,14 +33,14 @@ public final class NacosAdapter {
         access = new NacosAccess(replica);
         catalog = new NacosCatalog(registry, new ServiceMetadataStore(replica));
         subscribers = new ServiceSubscribers(catalog, worker, replica.memory());
-        pushes = new UdpPushService(subscribers, replica.memory());
+        pushes = new UdpPushService(replica, subscribers);
         documents = new NacosConfigService(center);
-        listeners = new ConfigListenerRegistry(center);
+        listeners = new ConfigListenerRegistry(center, access);
         grpcService = new NacosRpcs(
                 access,
                 replica.memory(),
-                new NamingRpcHandler(replica, catalog, subscribers),
-                new ConfigRpcHandler(documents, listeners),
+                new NamingRpcHandler(access, catalog, subscribers),
+                new ConfigRpcHandler(replica, documents, listeners),
                 () -> replica.standing().hasLeader());
         worker.schedule(TICK_NANOS, this::tick);
     }
@@ -53,9 +53,9 @@ public final class NacosAdapter {
                 new ZipImporter(documents, new ReleaseService(replica, catalog.registry(), documents.center()), access);
         imports.addTo(routes);
         new NacosInstanceRoutes(catalog.registry(), catalog, pushes, access).addTo(api);
-        new NacosServiceRoutes(catalog, subscribers, access).addTo(api);
-        new NacosConfigRoutes(documents, imports).addTo(api);
-        new LongPollHandler(listeners).addTo(api);
+        new NacosServiceRoutes(catalog, subscribers).addTo(api);
+        new NacosConfigRoutes(replica, documents, imports).addTo(api);
+        new LongPollHandler(replica, listeners).addTo(api);
         new NacosServerRoutes(replica, catalog, documents.center(), tokenTtl).addTo(api);
     }
 

@@ -39,9 +39,9 @@ record NacosCatalog(Registry registry, ServiceMetadataStore metadataStore) {
                                 () -> lookup.evaluate(snapshot, threshold))));
     }
 
-    /** The services of a group: those with instances and those that were created explicitly. */
+    /** The readable services of a group: those with instances and those that were created explicitly. */
     CompletionStage<Collection<String>> serviceNames(Caller caller, String namespace, String group) {
-        return registry.snapshot(caller, InstanceKey.ofGroup(namespace, group), Freshness.LINEARIZABLE)
+        return registry.list(caller, InstanceKey.ofGroup(namespace, group), Freshness.LINEARIZABLE)
                 .thenCompose(snapshot -> metadataStore
                         .serviceNames(caller, namespace, group)
                         .thenCompose(declared -> scan(snapshot.size() + declared.size(), () -> {

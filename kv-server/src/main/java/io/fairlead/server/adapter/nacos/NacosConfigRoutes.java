@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.net.URLEncoder;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Nacos HTTP routes for configuration. */
-record NacosConfigRoutes(NacosConfigService documents, ZipImporter imports) {
+record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImporter imports) {
     private static final String NOT_FOUND_MESSAGE = "config data not exist";
 
     void addTo(NacosHttpApi api) {
@@ -53,7 +54,7 @@ record NacosConfigRoutes(NacosConfigService documents, ZipImporter imports) {
 
     private CompletionStage<WebResponse> get(NacosHttpRequest request) {
         if (!request.param("search").isEmpty()) {
-            return new ConfigSearch(documents.center()).search(request);
+            return new ConfigSearch(replica, documents.center()).search(request);
         }
         if (request.booleanParam("beta")) {
             return documents

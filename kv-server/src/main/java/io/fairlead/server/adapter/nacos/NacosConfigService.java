@@ -130,8 +130,11 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
     /** Removes a document, or only its gray release for a tag. A missing one is not an error. */
     CompletionStage<Boolean> remove(Caller caller, DocumentId id, String tag) {
         if (tag.isEmpty()) {
-            return update(
-                    id, () -> ignoreNotFound(center.delete(new EditRequest(caller, id, "", OptionalLong.empty()))));
+            return center.authorizeEdits(caller, List.of(id))
+                    .thenCompose(allowed -> update(
+                            id,
+                            () -> ignoreNotFound(
+                                    center.delete(new EditRequest(caller, id, "", OptionalLong.empty())))));
         }
         return withdrawGray(caller, id, new NacosConfigClient(caller, "", tag)::hasTagOf);
     }
@@ -142,13 +145,14 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
     }
 
     CompletionStage<Boolean> withdrawGray(Caller caller, DocumentId id, Predicate<DocumentVersion> filter) {
-        return update(
-                id,
-                () -> readGray(caller, id)
-                        .thenCompose(gray -> gray.filter(filter)
-                                .map(release -> ignoreNotFound(center.withdrawGray(
-                                        new EditRequest(caller, id, "", OptionalLong.of(release.number())))))
-                                .orElseGet(() -> completedFuture(false))));
+        return center.authorizeEdits(caller, List.of(id))
+                .thenCompose(allowed -> update(
+                        id,
+                        () -> readGray(caller, id)
+                                .thenCompose(gray -> gray.filter(filter)
+                                        .map(release -> ignoreNotFound(center.withdrawGray(
+                                                new EditRequest(caller, id, "", OptionalLong.of(release.number())))))
+                                        .orElseGet(() -> completedFuture(false)))));
     }
 
     private static CompletionStage<Boolean> ignoreNotFound(CompletionStage<ChangeResult> change) {

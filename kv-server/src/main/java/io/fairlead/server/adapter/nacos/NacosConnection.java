@@ -4,12 +4,16 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,17 +49,27 @@ final class NacosConnection {
     private boolean awaitsDrain;
 
     /** The ephemeral instances registered on this connection. */
-    private final Map<InstanceKey, Instance> instances = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, OwnedInstance> instances = new ConcurrentHashMap<>();
+
+    /** By user. Each request has its own credentials, so one connection can carry those of several users. */
+    private final Map<String, ClientOwner> owners = new ConcurrentHashMap<>();
 
     volatile long lastActivityNanos = System.nanoTime();
     volatile boolean isClosed;
 
-    /** Whether this member ended the connection to move the client to another member. */
+    /** Whether this member has made the client reconnect, so that its instances must outlast this connection. */
     volatile boolean isRedirected;
 
     private record Push(String requestId, Runnable resend, long atNanos, boolean isSent) {}
 
-    private record Subscription(Runnable stop, long bytes) {}
+    private record Subscription(Runnable stop, Runnable uncount, long bytes) {
+        void end() {
+            stop.run();
+            uncount.run();
+        }
+    }
+
+    record OwnedInstance(Instance instance, ClientOwner owner) {}
 
     /** Throws a {@link LimitExceededException} if there is no memory for another connection. */
     NacosConnection(String id, Responses responses, MemoryBudget memory) {
@@ -74,24 +88,37 @@ final class NacosConnection {
         lastActivityNanos = System.nanoTime();
     }
 
+    /** Returns the owner of what an authenticated request leaves on this connection. */
+    ClientOwner ownerOf(Replica replica, Caller request) {
+        ClientOwner owner = new ClientOwner(replica, request);
+        return owners.computeIfAbsent(owner.user(), any -> {
+            account.reserve(owner.heapBytes());
+            return owner;
+        });
+    }
+
+    Collection<ClientOwner> owners() {
+        return Collections.unmodifiableCollection(owners.values());
+    }
+
     /** The ephemeral instances that were registered on this connection. */
-    Map<InstanceKey, Instance> instances() {
+    Map<InstanceKey, OwnedInstance> instances() {
         return Collections.unmodifiableMap(instances);
     }
 
     /** Records an instance of the running {@linkplain #update update}, which has reserved memory for it. */
-    void keep(Instance instance) {
-        account.charge(heapBytes(instance));
-        release(instances.put(instance.key(), instance));
+    void keep(OwnedInstance owned) {
+        account.charge(heapBytes(owned.instance));
+        release(instances.put(owned.instance.key(), owned));
     }
 
     void forget(InstanceKey key) {
         release(instances.remove(key));
     }
 
-    private void release(@Nullable Instance instance) {
-        if (instance != null) {
-            account.release(heapBytes(instance));
+    private void release(@Nullable OwnedInstance owned) {
+        if (owned != null) {
+            account.release(heapBytes(owned.instance));
         }
     }
 
@@ -124,11 +151,13 @@ final class NacosConnection {
     }
 
     /**
-     * Subscribes to services or documents: to all of them, or to none if memory is short.
+     * Subscribes to services or documents: to all of them, or to none if a limit is reached.
      *
+     * @param count counts a new subscription toward its limits, and returns the action that ends the count
      * @param start starts a subscription, and returns the action that cancels it
      */
-    synchronized <T> void subscribeAll(Collection<T> subjects, ToLongFunction<T> bytes, Function<T, Runnable> start) {
+    synchronized <T> void subscribeAll(
+            Collection<T> subjects, ToLongFunction<T> bytes, Function<T, Runnable> count, Function<T, Runnable> start) {
         if (isClosed) {
             return;
         }
@@ -140,11 +169,20 @@ final class NacosConnection {
             account.reserve(addedBytes);
         }
         Map<T, Subscription> started = new HashMap<>();
+        List<Runnable> undo = new ArrayList<>();
         try {
-            subjects.forEach(subject ->
-                    started.put(subject, new Subscription(start.apply(subject), bytes.applyAsLong(subject))));
+            for (T subject : subjects) {
+                Subscription outdated = subscriptions.get(subject);
+                Runnable uncount = outdated == null ? count.apply(subject) : outdated.uncount;
+                if (outdated == null) {
+                    undo.add(uncount);
+                }
+                Runnable stop = start.apply(subject);
+                undo.add(stop);
+                started.put(subject, new Subscription(stop, uncount, bytes.applyAsLong(subject)));
+            }
         } catch (RuntimeException e) {
-            started.values().forEach(subscription -> subscription.stop.run());
+            undo.forEach(Runnable::run);
             account.release(addedBytes);
             throw e;
         }
@@ -156,10 +194,14 @@ final class NacosConnection {
         });
     }
 
+    synchronized boolean isSubscribed(Object subject) {
+        return subscriptions.containsKey(subject);
+    }
+
     synchronized void unsubscribe(Object subject) {
         Subscription subscription = subscriptions.remove(subject);
         if (subscription != null) {
-            subscription.stop.run();
+            subscription.end();
             account.release(subscription.bytes);
             forgetPush(subject);
         }
@@ -192,6 +234,11 @@ final class NacosConnection {
         NacosLimits.UNREAD_PUSHES.count();
         record(subject, resend, false);
         resendWhenDrained();
+    }
+
+    /** Sends nothing, but runs {@code resend} in a few seconds, as if a push had not been acknowledged. */
+    synchronized void withhold(Object subject, Runnable resend) {
+        record(subject, resend, true);
     }
 
     private String record(Object subject, Runnable resend, boolean isSent) {
@@ -253,7 +300,7 @@ final class NacosConnection {
 
     synchronized void onClosed() {
         isClosed = true;
-        subscriptions.values().forEach(subscription -> subscription.stop.run());
+        subscriptions.values().forEach(Subscription::end);
         subscriptions.clear();
         unacknowledged.clear();
         subjectsByRequestId.clear();

@@ -28,9 +28,10 @@ record NacosGrpcRequest(Metadata metadata, JsonNode json, Caller caller) {
         byte[] body = payload.getBody().getValue().toByteArray();
         try {
             JsonNode json = RequestJson.parse(body.length == 0 ? new byte[] {'{', '}'} : body);
-            Map<String, String> headers = payload.getMetadata().getHeadersMap();
-            String token = headers.getOrDefault(
-                    "accessToken", json.path("headers").path("accessToken").asText(""));
+            String inMetadata = tokenInMetadata(payload);
+            String token = inMetadata.isEmpty()
+                    ? json.path("headers").path("accessToken").asText("")
+                    : inMetadata;
             return new NacosGrpcRequest(payload.getMetadata(), json, TokenCaller.of(caller, token));
         } catch (IOException e) {
             // The parser's message may quote a token.
@@ -38,6 +39,21 @@ record NacosGrpcRequest(Metadata metadata, JsonNode json, Caller caller) {
         } catch (LimitExceededException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    /** Returns the token in the headers of a payload, whose names are not case-sensitive. Empty if there is none. */
+    static String tokenInMetadata(Payload payload) {
+        String bearer = "";
+        for (Map.Entry<String, String> header :
+                payload.getMetadata().getHeadersMap().entrySet()) {
+            if (header.getKey().equalsIgnoreCase("accessToken") && TokenCaller.isToken(header.getValue())) {
+                return header.getValue();
+            }
+            if (header.getKey().equalsIgnoreCase("authorization")) {
+                bearer = Caller.tokenIn(header.getValue());
+            }
+        }
+        return bearer;
     }
 
     /** Finds the token that some clients put into the body, without building a tree. Empty if there is none. */

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
@@ -12,7 +13,6 @@ import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -57,8 +57,12 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         return parseShortParams(request, NacosHttpApi.object());
     }
 
+    private CompletionStage<?> requireWrite(NacosHttpRequest request, InstanceKey key) {
+        return access.require(request.caller(), Need.writing(KeyRange.of(key.storeKeyBytes())));
+    }
+
     private CompletionStage<Instance> parseIfWritable(NacosHttpRequest request, InstanceKey key) {
-        return access.requireWrite(request.caller(), new String(key.storeKeyBytes(), StandardCharsets.UTF_8))
+        return requireWrite(request, key)
                 .thenCompose(allowed -> NacosAccess.parse(
                         request.longParam("metadata").length(), () -> parseInstance(request, NacosHttpApi.object())));
     }
@@ -132,7 +136,8 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     }
 
     private CompletionStage<String> deregister(NacosHttpRequest request) {
-        return find(request, Freshness.LINEARIZABLE)
+        return access.requireAnyWrite(request.caller(), request.service())
+                .thenCompose(allowed -> find(request, Freshness.LINEARIZABLE))
                 .thenCompose(found -> found.isEmpty()
                         ? completedFuture(false)
                         : registry.disconnect(
@@ -144,7 +149,8 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     }
 
     private CompletionStage<String> update(NacosHttpRequest request) {
-        return findOrThrow(request, Freshness.LINEARIZABLE)
+        return access.requireAnyWrite(request.caller(), request.service())
+                .thenCompose(allowed -> findOrThrow(request, Freshness.LINEARIZABLE))
                 .thenCompose(found -> parseIfWritable(request, found.instance().key())
                         .thenCompose(requested -> registry.change(
                                 request.caller(),
@@ -234,7 +240,8 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         int port = (int) request.form().number("udpPort", 0, -1, 65535);
         return catalog.find(request.caller(), lookup).thenApply(info -> {
             if (port > 0) {
-                pushes.recordQuery(lookup, request.reader().client().address(), port);
+                pushes.recordQuery(
+                        request.caller(), lookup, request.reader().client().address(), port);
             }
             return info;
         });

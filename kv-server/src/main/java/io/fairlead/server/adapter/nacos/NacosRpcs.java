@@ -2,7 +2,6 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.auth.Need;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Failures;
@@ -10,6 +9,7 @@ import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Requests;
@@ -218,18 +218,21 @@ final class NacosRpcs {
                     if (treeBytes > SMALL_TREE_BYTES) {
                         account.reserve(treeBytes);
                     }
+                    connection.owners().forEach(owner -> owner.refresh(request.caller()));
                     return handler.handle(connection, request);
                 })
                 .whenComplete((response, failure) -> account.close());
     }
 
-    private CompletionStage<Boolean> authenticate(Caller caller, Payload payload) {
-        String token = payload.getMetadata().getHeadersOrDefault("accessToken", "");
-        if (!token.isEmpty() || access.replica().allows(caller, Need.USER)) {
-            return access.require(TokenCaller.of(caller, token), Need.USER);
+    private CompletionStage<?> authenticate(Caller caller, Payload payload) {
+        Replica replica = access.replica();
+        String token = NacosGrpcRequest.tokenInMetadata(payload);
+        // An anonymous role admits the connection too, but must not hide a token in the body.
+        if (!token.isEmpty() || replica.rights(caller).isRoot()) {
+            return replica.authenticate(TokenCaller.of(caller, token));
         }
         return NacosAccess.parse(payload.getBody().getValue().size(), () -> NacosGrpcRequest.tokenInBody(payload))
-                .thenCompose(inBody -> access.require(TokenCaller.of(caller, inBody), Need.USER));
+                .thenCompose(inBody -> replica.authenticate(TokenCaller.of(caller, inBody)));
     }
 
     private @Nullable Handler handlerOf(String type) {
@@ -283,6 +286,10 @@ final class NacosRpcs {
             }
             naming.renew(connection);
             connection.resendUnacknowledged();
+            connection.isRedirected = connection.owners().stream().anyMatch(ClientOwner::takeReconnect);
+            if (connection.isRedirected) {
+                connection.push(connection, NacosMessage.push("ConnectResetRequest"), () -> {});
+            }
         }
     }
 }

@@ -4,12 +4,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.registry.InstanceKey;
 import java.time.Duration;
 import java.util.HashSet;
@@ -20,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Nacos HTTP routes for login, server health and namespaces. */
@@ -51,7 +55,7 @@ record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter cen
                         request -> catalog.metadataStore()
                                 .remove(
                                         request.caller(),
-                                        ServiceMetadataStore.NAMESPACES + request.requiredParam("namespaceId"))
+                                        ServiceMetadataStore.Entry.ofNamespace(request.requiredParam("namespaceId")))
                                 .thenApply(any -> true),
                         namespaces);
     }
@@ -65,7 +69,10 @@ record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter cen
                 .thenApply(token -> NacosHttpApi.jsonResponse(NacosHttpApi.object()
                         .put("accessToken", token.isEmpty() ? TokenCaller.ANONYMOUS_TOKEN : token)
                         .put("tokenTtl", Math.max(1, tokenTtl.toSeconds() / 2))
-                        .put("globalAdmin", request.param("username").equals("root"))
+                        .put(
+                                "globalAdmin",
+                                replica.rights(TokenCaller.of(request.caller(), token))
+                                        .isRoot())
                         .put("username", request.param("username"))));
     }
 
@@ -94,7 +101,7 @@ record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter cen
         return catalog.metadataStore()
                 .put(
                         request.caller(),
-                        ServiceMetadataStore.NAMESPACES + id,
+                        ServiceMetadataStore.Entry.ofNamespace(id),
                         namespaceJson(id, request.param("namespaceName", "namespaceShowName"))
                                 .put("namespaceDesc", request.param("namespaceDesc")))
                 .thenApply(any -> true);
@@ -108,17 +115,36 @@ record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter cen
                 .put("type", isDefault ? 0 : 2);
     }
 
+    private CompletionStage<Set<String>> withInstances(Caller caller) {
+        return catalog.registry()
+                .list(caller, InstanceKey.all(), Freshness.LINEARIZABLE)
+                .thenCompose(snapshot -> NacosCatalog.scan(
+                        snapshot.size(),
+                        () -> snapshot.services().stream()
+                                .map(service -> service.key().namespace())
+                                .collect(Collectors.toSet())));
+    }
+
     private CompletionStage<ObjectNode> listNamespaces(NacosHttpRequest request) {
-        return center.namespaces(request.caller())
-                .thenCompose(ofDocuments -> catalog.registry()
-                        .snapshot(request.caller(), InstanceKey.all(), Freshness.LINEARIZABLE)
-                        .thenCompose(snapshot -> NacosCatalog.scan(snapshot.size(), () -> {
-                            Set<String> used = new HashSet<>(ofDocuments);
-                            used.add(InstanceKey.DEFAULT_NAMESPACE);
-                            snapshot.services()
-                                    .forEach(service -> used.add(service.key().namespace()));
-                            return used;
-                        })))
+        Caller caller = request.caller();
+        Rights rights = replica.rights(caller);
+        // An anonymous caller is refused a list of which it may read nothing, but one of the two is enough here.
+        boolean readsDocuments =
+                DocumentScope.withHistory(List.of(""), true).stream().anyMatch(rights::mayReadAny);
+        CompletionStage<List<String>> withDocuments =
+                readsDocuments ? center.namespaces(caller) : completedFuture(List.of());
+        CompletionStage<Set<String>> withInstances = readsDocuments && !rights.mayReadAny(InstanceKey.all())
+                ? completedFuture(Set.of())
+                : withInstances(caller);
+        return withDocuments
+                .thenCombine(withInstances, (ofDocuments, ofInstances) -> {
+                    Set<String> used = new HashSet<>(ofDocuments);
+                    used.addAll(ofInstances);
+                    if (ServiceMetadataStore.isVisible(InstanceKey.DEFAULT_NAMESPACE, rights)) {
+                        used.add(InstanceKey.DEFAULT_NAMESPACE);
+                    }
+                    return used;
+                })
                 .thenCompose(used -> catalog.metadataStore()
                         .namespaces(request.caller())
                         .thenApply(declared -> {

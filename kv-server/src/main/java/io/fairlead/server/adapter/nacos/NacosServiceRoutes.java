@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.nacos;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.OptimisticUpdate;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Nacos HTTP routes for services: listings, metadata and subscribers. */
-record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers, NacosAccess access) {
+record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) {
     void addTo(NacosHttpApi api) {
         String[] service = {"/v1/ns/service", "/v2/ns/service"};
         api.addResultRoutes("POST", this::put, service)
@@ -37,12 +38,13 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers, 
             throw new WebException(400, "protectThreshold must be from 0 to 1, not " + threshold);
         }
         ObjectNode json = NacosHttpApi.object().put("name", service.name()).put("protectThreshold", threshold);
-        String key = ServiceMetadataStore.serviceKey(service.key());
-        return access.requireWrite(request.caller(), key)
+        ServiceMetadataStore.Entry entry = ServiceMetadataStore.Entry.of(service);
+        return catalog.metadataStore()
+                .authorizeWrite(request.caller(), entry)
                 .thenCompose(allowed -> NacosAccess.parse(
                         request.longParam("metadata").length(), () -> request.objectParam("metadata")))
-                .thenCompose(
-                        metadata -> catalog.metadataStore().put(request.caller(), key, json.set("metadata", metadata)))
+                .thenCompose(metadata ->
+                        catalog.metadataStore().put(request.caller(), entry, json.set("metadata", metadata)))
                 .thenApply(any -> "ok");
     }
 
@@ -89,7 +91,9 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers, 
         NacosServiceName service = request.service();
         return OptimisticUpdate.run(service.groupedName(), attempt -> {
             long revision = catalog.metadataStore().revision();
-            return instancesOf(request)
+            return catalog.metadataStore()
+                    .authorizeWrite(request.caller(), ServiceMetadataStore.Entry.of(service))
+                    .thenCompose(allowed -> instancesOf(request))
                     .thenCompose(instances -> {
                         if (!instances.isEmpty()) {
                             throw new WebException(
@@ -118,11 +122,14 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers, 
 
     private CompletionStage<ObjectNode> listSubscribers(NacosHttpRequest request) {
         NacosServiceName service = request.service();
+        KeyRange range = service.range();
         return instancesOf(request)
                 .thenApply(allowed -> page(
                         request,
                         "subscribers",
-                        subscribers.subscribersOf(service.key()),
+                        subscribers.subscribersOf(service.key()).stream()
+                                .filter(one -> one.owner.rights().mayRead(range))
+                                .toList(),
                         one -> NacosHttpApi.object()
                                 .put("addrStr", one.address)
                                 .put("ip", one.address.substring(0, one.address.lastIndexOf(':')))
@@ -136,7 +143,7 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers, 
         String name = request.param("serviceNameParam");
         String group = request.param("groupNameParam");
         return catalog.registry()
-                .snapshot(request.caller(), InstanceKey.ofNamespace(namespace), Freshness.LINEARIZABLE)
+                .list(request.caller(), InstanceKey.ofNamespace(namespace), Freshness.LINEARIZABLE)
                 .thenApplyAsync(
                         snapshot -> snapshot.services().stream()
                                 .filter(service -> service.key().namespace().equals(namespace)

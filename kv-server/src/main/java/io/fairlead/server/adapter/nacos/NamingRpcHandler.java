@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.server.adapter.nacos.NacosConnection.OwnedInstance;
 import io.fairlead.server.adapter.nacos.ServiceSubscribers.Subscriber;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Failures;
@@ -35,12 +37,17 @@ final class NamingRpcHandler {
     private static final String CONNECTION = "nacos.connection";
 
     private final Replica replica;
+    private final NacosAccess access;
     private final Registry registry;
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
 
-    NamingRpcHandler(Replica replica, NacosCatalog catalog, ServiceSubscribers subscribers) {
-        this.replica = replica;
+    /** Identifies a subscription on its connection. */
+    private record Subject(ClientOwner owner, ServiceQuery lookup) {}
+
+    NamingRpcHandler(NacosAccess access, NacosCatalog catalog, ServiceSubscribers subscribers) {
+        this.replica = access.replica();
+        this.access = access;
         this.registry = catalog.registry();
         this.catalog = catalog;
         this.subscribers = subscribers;
@@ -73,7 +80,7 @@ final class NamingRpcHandler {
     }
 
     /**
-     * Replaces the connection's instances of a service; a client has one instance or one batch per service. New
+     * Replaces a user's instances of a service on a connection; a client has one instance or one batch per service. New
      * instances are registered first, so that the service never appears empty. Only instances that the store accepted
      * from this client are renewed for it.
      */
@@ -94,38 +101,55 @@ final class NamingRpcHandler {
                                     connection.id()))
                             .build());
         }
+        ClientOwner owner = connection.ownerOf(replica, request.caller());
         return connection.update(wanted.values(), () -> {
-            List<InstanceKey> obsolete = connection.instances().keySet().stream()
+            List<InstanceKey> obsolete = connection.instances().entrySet().stream()
+                    .filter(kept -> kept.getValue().owner().yieldsTo(owner))
+                    .map(Map.Entry::getKey)
                     .filter(key -> ServiceKey.of(key).equals(service.key()) && !wanted.containsKey(key))
                     .toList();
             List<Instance> batch = List.copyOf(wanted.values());
+            if (batch.isEmpty()) {
+                // Even if this is refused, the client's own instances must not return with the permission.
+                obsolete.stream()
+                        .filter(key -> !isRenewable(connection.instances().get(key)))
+                        .forEach(key -> {
+                            connection.forget(key);
+                            withdraw(connection, key);
+                        });
+                if (obsolete.isEmpty()) {
+                    return access.requireAnyWrite(request.caller(), service).thenAccept(allowed -> {});
+                }
+            }
             if (batch.size() + obsolete.size() <= 1) {
                 return batch.isEmpty()
                         ? deregister(connection, request.caller(), obsolete.stream())
-                        : register(connection, request.caller(), batch.get(0));
+                        : register(connection, request.caller(), new OwnedInstance(batch.get(0), owner));
             }
             WritePlan plan = new WritePlan(replica, request.caller());
             return registry.verify(plan, batch, obsolete)
-                    .thenComposeAsync(any -> registerAllOrNone(connection, plan.caller(), batch), WorkerPools.RENDER)
+                    .thenComposeAsync(
+                            any -> registerAllOrNone(connection, plan.caller(), owner, batch), WorkerPools.RENDER)
                     .thenCompose(none -> deregister(connection, plan.caller(), obsolete.stream())
                             .exceptionallyCompose(failure -> incomplete(
                                     "all instances were registered, but not all earlier ones were removed", failure)));
         });
     }
 
-    private CompletionStage<Void> register(NacosConnection connection, Caller caller, Instance instance) {
-        return completedFuture(instance)
+    private CompletionStage<Void> register(NacosConnection connection, Caller caller, OwnedInstance owned) {
+        return completedFuture(owned.instance())
                 .thenCompose(same -> registry.register(caller, same))
-                .thenAccept(any -> connection.keep(instance));
+                .thenAccept(any -> connection.keep(owned));
     }
 
     /** The instances are separate writes. If one fails although the batch was verified, the others are undone. */
-    private CompletionStage<Void> registerAllOrNone(NacosConnection connection, Caller caller, List<Instance> batch) {
+    private CompletionStage<Void> registerAllOrNone(
+            NacosConnection connection, Caller caller, ClientOwner owner, List<Instance> batch) {
         Queue<Supplier<CompletionStage<?>>> undo = new ConcurrentLinkedQueue<>();
         return allOf(batch.stream().map(instance -> {
                     RegisteredInstance stored = registry.peek(instance.key());
-                    Instance kept = connection.instances().get(instance.key());
-                    return register(connection, caller, instance)
+                    OwnedInstance kept = connection.instances().get(instance.key());
+                    return register(connection, caller, new OwnedInstance(instance, owner))
                             .thenRun(() -> undo.add(() -> restore(connection, instance.key(), stored, kept)));
                 }))
                 .exceptionallyCompose(failure -> allOf(undo.stream().map(Supplier::get))
@@ -138,7 +162,10 @@ final class NamingRpcHandler {
 
     /** Acts as the server, because the caller may have lost its permission. */
     private CompletionStage<?> restore(
-            NacosConnection connection, InstanceKey key, @Nullable RegisteredInstance stored, @Nullable Instance kept) {
+            NacosConnection connection,
+            InstanceKey key,
+            @Nullable RegisteredInstance stored,
+            @Nullable OwnedInstance kept) {
         if (kept == null) {
             connection.forget(key);
         } else {
@@ -173,18 +200,47 @@ final class NamingRpcHandler {
                 stages.map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Renews the connection's instances, and re-registers any that expired while there was no leader. */
+    /**
+     * Renews the connection's instances as their owners, and removes those whose owner may no longer write them. An
+     * instance is registered again if it expired while there was no leader, or if its permission has returned.
+     */
     void renew(NacosConnection connection) {
-        for (InstanceKey key : connection.instances().keySet()) {
-            var unused = registry.renew(Caller.SERVER, key)
-                    .thenCompose(exists -> exists
-                            ? completedFuture(null)
-                            : connection.runSequentially(() -> allOf(Stream.ofNullable(
-                                            connection.isClosed
-                                                    ? null
-                                                    : connection.instances().get(key))
-                                    .map(instance -> registry.register(
-                                            Caller.SERVER, key, found -> found == null ? instance : null)))));
+        connection.instances().forEach((key, owned) -> {
+            if (isRenewable(owned)) {
+                var unused = registry.renew(owned.owner().caller(), key)
+                        .thenCompose(exists -> exists
+                                ? completedFuture(null)
+                                : connection.runSequentially(() -> registerAgain(connection, key)));
+            } else if (!owned.owner().user().isEmpty()) {
+                // If authentication has only just been enabled, the client has the rest of the TTL to log in.
+                withdraw(connection, key);
+            }
+        });
+    }
+
+    private static boolean isRenewable(@Nullable OwnedInstance owned) {
+        return owned != null
+                && owned.owner()
+                        .mayStillWrite(KeyRange.of(owned.instance().key().storeKeyBytes()));
+    }
+
+    private CompletionStage<Void> registerAgain(NacosConnection connection, InstanceKey key) {
+        return allOf(Stream.ofNullable(
+                        connection.isClosed ? null : connection.instances().get(key))
+                .map(owned -> registry.register(
+                        owned.owner().caller(), key, found -> found == null ? owned.instance() : null)));
+    }
+
+    /** Removes an instance that its owner may no longer remove, unless it has been registered again meanwhile. */
+    private void withdraw(NacosConnection connection, InstanceKey key) {
+        RegisteredInstance stored = registry.peek(key);
+        if (stored != null && isOwnedBy(connection, stored.instance())) {
+            var unused = registry.disconnect(
+                    Caller.SERVER,
+                    key,
+                    "its Nacos client lost the permission",
+                    found -> isOwnedBy(connection, found)
+                            && !isRenewable(connection.instances().get(key)));
         }
     }
 
@@ -238,26 +294,35 @@ final class NamingRpcHandler {
 
     CompletionStage<NacosMessage> subscribe(NacosConnection connection, NacosGrpcRequest request) {
         ServiceQuery lookup = new ServiceQuery(service(request), request.text("clusters"), false, false);
+        Subject subject = new Subject(connection.ownerOf(replica, request.caller()), lookup);
+        boolean isWanted = request.json().path("subscribe").asBoolean(true);
+        if (!isWanted) {
+            connection.unsubscribe(subject); // Only the response needs a permission.
+        }
         return catalog.find(request.caller(), lookup).thenApply(info -> {
-            if (request.json().path("subscribe").asBoolean(true)) {
-                connection.subscribeAll(List.of(lookup), ServiceQuery::subscriptionBytes, same -> {
-                    Subscriber subscriber =
-                            new GrpcSubscriber(lookup, request.caller().address(), connection);
-                    subscribers.add(subscriber);
-                    return () -> subscribers.remove(subscriber);
-                });
-            } else {
-                connection.unsubscribe(lookup);
+            if (isWanted) {
+                connection.subscribeAll(
+                        List.of(subject),
+                        same -> lookup.subscriptionBytes(),
+                        same -> subject.owner.countWatch(lookup.service().range()),
+                        same -> {
+                            Subscriber subscriber =
+                                    new GrpcSubscriber(subject, request.caller().address(), connection);
+                            subscribers.add(subscriber);
+                            return () -> subscribers.remove(subscriber);
+                        });
             }
             return serviceInfoResponse("SubscribeServiceResponse", info);
         });
     }
 
     private final class GrpcSubscriber extends Subscriber {
+        private final Subject subject;
         private final NacosConnection connection;
 
-        GrpcSubscriber(ServiceQuery lookup, String address, NacosConnection connection) {
-            super(lookup, address);
+        GrpcSubscriber(Subject subject, String address, NacosConnection connection) {
+            super(subject.lookup, address, subject.owner);
+            this.subject = subject;
             this.connection = connection;
         }
 
@@ -273,14 +338,14 @@ final class NamingRpcHandler {
                     .with("serviceName", lookup.service().name())
                     .with("groupName", lookup.service().group());
             connection.push(
-                    lookup,
+                    subject,
                     requestId -> push.with("requestId", requestId).encodeWith("serviceInfo", serviceInfo),
                     () -> subscribers.resend(this));
         }
 
         @Override
         void skip() {
-            connection.postpone(lookup, () -> subscribers.resend(this));
+            connection.postpone(subject, () -> subscribers.resend(this));
         }
     }
 }

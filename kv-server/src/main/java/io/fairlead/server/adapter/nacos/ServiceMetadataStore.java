@@ -8,8 +8,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
@@ -20,6 +23,7 @@ import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.RequestJson;
+import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ChangeListener;
 import io.fairlead.server.replica.RangeCursor;
@@ -27,6 +31,8 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.service.configcenter.DocumentScope;
+import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -36,15 +42,17 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the metadata that Nacos users set on services and namespaces. It is optional: a service or namespace exists as
- * soon as it contains something.
+ * soon as it contains something. A record is authorized by the permission on what it describes.
  */
 final class ServiceMetadataStore {
     private static final String SERVICES = "@sys/nacos/services/";
-    static final String NAMESPACES = "@sys/nacos/namespaces/";
+    private static final String NAMESPACES = "@sys/nacos/namespaces/";
 
     private static final int BYTES_PER_SCAN = 256 << 10;
     private static final int MAX_FIELDS = 32;
@@ -59,19 +67,70 @@ final class ServiceMetadataStore {
         return SERVICES + URLEncoder.encode(namespace, UTF_8) + "/" + URLEncoder.encode(group, UTF_8) + "/";
     }
 
-    static String serviceKey(ServiceKey service) {
+    private static String serviceKey(ServiceKey service) {
         return groupPrefix(service.namespace(), service.group()) + service.service();
     }
 
-    CompletionStage<TxnResponse> put(Caller caller, String key, JsonNode json) {
-        return StoreOps.transact(
-                replica,
-                caller,
-                TxnRequest.newBuilder().addSuccess(StoreOps.put(key, ByteString.copyFromUtf8(json.toString()), 0)));
+    /** The key of a record, and the keys of the service or namespace that it describes. */
+    record Entry(String key, List<KeyRange> described) {
+        static Entry of(NacosServiceName service) {
+            return new Entry(serviceKey(service.key()), List.of(service.range()));
+        }
+
+        static Entry ofNamespace(String id) {
+            return new Entry(NAMESPACES + id, rangesOf(id));
+        }
     }
 
-    CompletionStage<TxnResponse> remove(Caller caller, String key) {
-        return StoreOps.transact(replica, caller, TxnRequest.newBuilder().addSuccess(StoreOps.delete(key)));
+    private static List<KeyRange> rangesOf(String namespace) {
+        return Stream.concat(
+                        Stream.of(InstanceKey.ofNamespace(namespace)),
+                        DocumentScope.withHistory(List.of(namespace), false).stream())
+                .toList();
+    }
+
+    /** Whether a user may know of a namespace. */
+    static boolean isVisible(String namespace, Rights rights) {
+        return rights.isRoot() || rangesOf(namespace).stream().anyMatch(rights::mayReadAny);
+    }
+
+    /** Fails unless the caller may write all that a record describes. */
+    CompletionStage<?> authorizeWrite(Caller caller, Entry entry) {
+        CompletionStage<?> allowed = completedFuture(true);
+        if (!mayWriteKey(caller, entry)) {
+            for (KeyRange range : entry.described) {
+                allowed = allowed.thenCompose(any -> replica.require(caller, Need.writing(range)));
+            }
+        }
+        return allowed;
+    }
+
+    /** Roles from before grants existed have a permission on the record itself. */
+    private boolean mayWriteKey(Caller caller, Entry entry) {
+        return replica.rights(caller).mayWrite(KeyRange.of(entry.key.getBytes(UTF_8)));
+    }
+
+    private CompletionStage<TxnResponse> write(Caller caller, Entry entry, TxnRequest.Builder txn) {
+        if (mayWriteKey(caller, entry)) {
+            return StoreOps.transact(replica, caller, txn);
+        }
+        // The log can check only single keys, which is enough to notice a grant that has been revoked meanwhile.
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setTxn(txn);
+        entry.described.forEach(range -> write.addPermissionKeys(ByteString.copyFrom(range.from())));
+        return authorizeWrite(caller, entry)
+                .thenCompose(allowed -> AtomicWrites.execute(replica, caller, write.build()));
+    }
+
+    CompletionStage<TxnResponse> put(Caller caller, Entry entry, JsonNode json) {
+        return write(
+                caller,
+                entry,
+                TxnRequest.newBuilder()
+                        .addSuccess(StoreOps.put(entry.key, ByteString.copyFromUtf8(json.toString()), 0)));
+    }
+
+    CompletionStage<TxnResponse> remove(Caller caller, Entry entry) {
+        return write(caller, entry, TxnRequest.newBuilder().addSuccess(StoreOps.delete(entry.key)));
     }
 
     /** This member's revision. A read that starts later sees at least this revision. */
@@ -81,9 +140,9 @@ final class ServiceMetadataStore {
 
     /** Removes a service's metadata, unless one of its instances was written after a revision. */
     CompletionStage<TxnResponse> removeUnused(Caller caller, NacosServiceName service, long revision) {
-        return StoreOps.transact(
-                replica,
+        return write(
                 caller,
+                Entry.of(service),
                 TxnRequest.newBuilder()
                         .addCompare(StoreOps.unchangedSince(service.range(), revision))
                         .addSuccess(StoreOps.delete(serviceKey(service.key()))));
@@ -119,23 +178,37 @@ final class ServiceMetadataStore {
         });
     }
 
-    /** The services of a group that were created explicitly. Like {@link #get}, this checks no permission. */
+    /** The services of a group that were created explicitly and that the caller may read. */
     CompletionStage<List<String>> serviceNames(Caller caller, String namespace, String group) {
+        Rights rights = replica.rights(caller);
+        boolean mayReadAll = rights.mayRead(InstanceKey.ofGroup(namespace, group));
         return list(
                 caller,
                 groupPrefix(namespace, group),
                 "Nacos service",
+                name -> mayReadAll || rights.mayReadAny(InstanceKey.ofService(namespace, group, name)),
                 entry -> parseService(entry).path("name").asText());
     }
 
-    /** The namespaces that were created explicitly. Like {@link #get}, this checks no permission. */
+    /** The namespaces that were created explicitly and in which the caller may read something. */
     CompletionStage<List<ObjectNode>> namespaces(Caller caller) {
-        return list(caller, NAMESPACES, "Nacos namespace", ServiceMetadataStore::parseNamespace);
+        Rights rights = replica.rights(caller);
+        return list(
+                caller,
+                NAMESPACES,
+                "Nacos namespace",
+                id -> isVisible(id, rights),
+                ServiceMetadataStore::parseNamespace);
     }
 
-    /** Reads a prefix in several short turns. The result counts as memory of the caller's request. */
-    private <T> CompletionStage<List<T>> list(Caller caller, String prefix, String kind, Function<KeyValue, T> parser) {
-        Listing<T> listing = new Listing<>(prefix, kind, parser);
+    /**
+     * Reads a prefix in several short turns. The result counts as memory of the caller's request.
+     *
+     * @param filter is given each key without the prefix
+     */
+    private <T> CompletionStage<List<T>> list(
+            Caller caller, String prefix, String kind, Predicate<String> filter, Function<KeyValue, T> parser) {
+        Listing<T> listing = new Listing<>(prefix, kind, filter, parser);
         return listing.readRest()
                 .whenComplete((found, failure) -> listing.account.close())
                 .thenApply(found -> {
@@ -149,15 +222,17 @@ final class ServiceMetadataStore {
     private final class Listing<T> {
         private final String prefix;
         private final String kind;
+        private final Predicate<String> filter;
         private final Function<KeyValue, T> parser;
         private final MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
         private final List<T> found = new ArrayList<>();
         private @Nullable RangeCursor cursor;
         private long bytes;
 
-        Listing(String prefix, String kind, Function<KeyValue, T> parser) {
+        Listing(String prefix, String kind, Predicate<String> filter, Function<KeyValue, T> parser) {
             this.prefix = prefix;
             this.kind = kind;
+            this.filter = filter;
             this.parser = parser;
         }
 
@@ -176,7 +251,9 @@ final class ServiceMetadataStore {
                     return false;
                 }
                 read += entry.getSerializedSize();
-                T item = MalformedRecords.parseOrSkip(kind, entry, parser);
+                T item = filter.test(entry.getKey().toStringUtf8().substring(prefix.length()))
+                        ? MalformedRecords.parseOrSkip(kind, entry, parser)
+                        : null;
                 if (item != null) {
                     found.add(item);
                     bytes += (item instanceof JsonNode ? 512 : 96)

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.nacos;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
@@ -45,9 +46,11 @@ final class ServiceSubscribers {
     abstract static class Subscriber {
         final ServiceQuery lookup;
         final String address;
+        final ClientOwner owner;
         private volatile @Nullable PushedState lastPushed;
 
-        Subscriber(ServiceQuery lookup, String address) {
+        Subscriber(ServiceQuery lookup, String address, ClientOwner owner) {
+            this.owner = owner;
             this.lookup = lookup;
             this.address = address;
         }
@@ -109,7 +112,7 @@ final class ServiceSubscribers {
         return byService.getOrDefault(service, Set.of());
     }
 
-    /** Detects changes that produced no event, such as those in a snapshot from the leader. */
+    /** Detects changes that produced no event: those in a snapshot from the leader, and those of permissions. */
     void refreshAll() {
         byService.keySet().forEach(this::schedulePush);
     }
@@ -139,9 +142,11 @@ final class ServiceSubscribers {
         Service service = snapshot.find(key);
         PushedState now = new PushedState(service == null ? null : new WeakReference<>(service), threshold);
         Map<ServiceQuery, List<Subscriber>> due = new HashMap<>();
+        KeyRange range = InstanceKey.ofService(key.namespace(), key.group(), key.service());
         for (Subscriber subscriber : subscribersOf(key)) {
             PushedState last = subscriber.lastPushed;
-            if (last == null || !last.matches(service, threshold)) {
+            // Checked after the snapshot was taken, so that it has nothing newer than the permission.
+            if ((last == null || !last.matches(service, threshold)) && subscriber.owner.mayStillRead(range)) {
                 due.computeIfAbsent(subscriber.lookup, any -> new ArrayList<>()).add(subscriber);
             }
         }

@@ -16,7 +16,12 @@ final class TokenCaller extends ForwardingCaller {
     }
 
     static Caller of(Caller caller, String token) {
-        return token.isEmpty() || token.equals(ANONYMOUS_TOKEN) ? caller : new TokenCaller(caller, token);
+        return isToken(token) ? new TokenCaller(caller, token) : caller;
+    }
+
+    /** Whether the value of {@code accessToken} is a credential, be it valid or not. */
+    static boolean isToken(String value) {
+        return !value.isEmpty() && !value.equals(ANONYMOUS_TOKEN);
     }
 
     @Override

@@ -7,6 +7,9 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.ReplicaException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -29,6 +32,7 @@ final class UdpPushService {
     private static final Logger LOG = LoggerFactory.getLogger(UdpPushService.class);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private final Replica replica;
     private final ServiceSubscribers subscribers;
 
     /** Targets have no connection, so all of them share the memory of one client. */
@@ -36,9 +40,9 @@ final class UdpPushService {
 
     private final Map<Target, TargetState> targets = new ConcurrentHashMap<>();
 
-    private record Target(ServiceQuery lookup, String host, int port) {}
+    private record Target(ServiceQuery lookup, String host, int port, String user) {}
 
-    private record TargetState(Subscriber subscriber, long lastQueryNanos) {}
+    private record TargetState(Subscriber subscriber, Runnable release, long lastQueryNanos) {}
 
     /** A datagram, and the result that it was made of. */
     private record Packet(List<byte[]> serviceInfo, ByteBuffer bytes) {}
@@ -46,41 +50,62 @@ final class UdpPushService {
     /** Subscribers with equal queries are served one after another, so they can share the compression. */
     private volatile @Nullable Packet lastPacket;
 
-    UdpPushService(ServiceSubscribers subscribers, MemoryBudget memory) {
+    UdpPushService(Replica replica, ServiceSubscribers subscribers) {
+        this.replica = replica;
         this.subscribers = subscribers;
-        this.account = memory.open(MemoryBudget.Use.SUBSCRIPTIONS);
+        this.account = replica.memory().open(MemoryBudget.Use.SUBSCRIPTIONS);
     }
 
-    /** Starts or prolongs pushes. If memory is short, the client gets none, and relies on its polls. */
-    void recordQuery(ServiceQuery lookup, String host, int port) {
-        Target target = new Target(lookup, host, port);
-        if (targets.computeIfPresent(target, (same, before) -> new TargetState(before.subscriber, System.nanoTime()))
-                != null) {
+    /** Starts or prolongs pushes. If a limit is reached, the client gets none, and relies on its polls. */
+    void recordQuery(Caller caller, ServiceQuery lookup, String host, int port) {
+        ClientOwner owner = new ClientOwner(replica, caller);
+        Target target = new Target(lookup, host, port, owner.user());
+        TargetState known = targets.computeIfPresent(
+                target, (same, before) -> new TargetState(before.subscriber, before.release, System.nanoTime()));
+        if (known != null) {
+            known.subscriber.owner.refresh(caller);
             return;
         }
+        Runnable release;
         try {
-            account.reserve(lookup.subscriptionBytes());
-        } catch (LimitExceededException e) {
+            release = reserve(owner, lookup);
+        } catch (LimitExceededException | ReplicaException e) {
             return;
         }
-        Subscriber subscriber = new Subscriber(lookup, host + ":" + port) {
+        Subscriber subscriber = new Subscriber(lookup, host + ":" + port, owner) {
             @Override
             void push(List<byte[]> serviceInfo) {
                 send(target, serviceInfo);
             }
         };
-        if (targets.putIfAbsent(target, new TargetState(subscriber, System.nanoTime())) == null) {
+        if (targets.putIfAbsent(target, new TargetState(subscriber, release, System.nanoTime())) == null) {
             subscribers.add(subscriber);
         } else {
-            account.release(lookup.subscriptionBytes());
+            release.run();
         }
+    }
+
+    /** Reserves the memory of a subscription and counts it. Returns the action that undoes both. */
+    private Runnable reserve(ClientOwner owner, ServiceQuery lookup) {
+        long bytes = lookup.subscriptionBytes() + owner.heapBytes();
+        Runnable uncount = owner.countWatch(lookup.service().range());
+        try {
+            account.reserve(bytes);
+        } catch (LimitExceededException e) {
+            uncount.run();
+            throw e;
+        }
+        return () -> {
+            uncount.run();
+            account.release(bytes);
+        };
     }
 
     void expireIdle() {
         targets.forEach((target, state) -> {
             if (System.nanoTime() - state.lastQueryNanos > IDLE_TIMEOUT_NANOS && targets.remove(target, state)) {
                 subscribers.remove(state.subscriber);
-                account.release(target.lookup.subscriptionBytes());
+                state.release.run();
             }
         });
     }

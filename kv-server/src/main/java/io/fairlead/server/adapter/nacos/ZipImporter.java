@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.BatchedImport;
 import io.fairlead.server.api.http.ImportReport;
@@ -52,7 +53,9 @@ record ZipImporter(NacosConfigService documents, ReleaseService releases, NacosA
     private record Step(DocumentId id, ExportZipParser.Item item, Effect effect) {}
 
     void addTo(WebRoutes routes) {
-        RoutePolicy policy = RoutePolicy.DEFAULT.withErrors(failure -> NacosHttpApi.errorResponse(failure, true));
+        RoutePolicy policy = RoutePolicy.DEFAULT
+                .withErrors(failure -> NacosHttpApi.errorResponse(failure, true))
+                .withToken(NacosHttpApi::findToken);
         routes.with(policy)
                 .add(
                         "POST",
@@ -109,7 +112,8 @@ record ZipImporter(NacosConfigService documents, ReleaseService releases, NacosA
             Caller caller, byte[] zip, String namespace, Function<List<Step>, CompletionStage<T>> action) {
         MemoryBudget.Account account = access.replica().memory().open(MemoryBudget.Use.RESPONSES);
         DocumentScope scope = new DocumentScope(namespace, Optional.empty(), Optional.empty());
-        return access.require(caller, Need.reading(scope.range()))
+        KeyRange range = scope.range();
+        return access.require(caller, new Need.OnRange(range, (rights, attached) -> rights.mayReadAny(range)))
                 .thenCompose(any -> {
                     account.reserve(WORKING_BYTES);
                     // A small archive can be as much work as a large one.
@@ -125,9 +129,8 @@ record ZipImporter(NacosConfigService documents, ReleaseService releases, NacosA
                             .sum());
                     Set<DocumentId> ids =
                             items.stream().map(ExportZipParser.Item::id).collect(Collectors.toSet());
-                    return documents
-                            .center()
-                            .list(caller, scope, ids::contains)
+                    return access.requireRead(caller, ids)
+                            .thenCompose(allowed -> documents.center().list(caller, scope, ids::contains))
                             .thenApply(present -> plan(items, present));
                 })
                 .thenCompose(action)

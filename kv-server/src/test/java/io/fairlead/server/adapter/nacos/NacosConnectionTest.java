@@ -50,7 +50,7 @@ class NacosConnectionTest {
     }
 
     private void subscribe(long bytesEach, String... subjects) {
-        connection.subscribeAll(List.of(subjects), any -> bytesEach, subject -> {
+        connection.subscribeAll(List.of(subjects), any -> bytesEach, any -> () -> {}, subject -> {
             running.add(subject);
             return () -> running.remove(subject);
         });

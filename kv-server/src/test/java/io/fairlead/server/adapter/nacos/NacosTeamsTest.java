@@ -1,0 +1,530 @@
+package io.fairlead.server.adapter.nacos;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alibaba.nacos.api.NacosFactory;
+import com.alibaba.nacos.api.config.ConfigService;
+import com.alibaba.nacos.api.config.listener.AbstractListener;
+import com.alibaba.nacos.api.exception.NacosException;
+import com.alibaba.nacos.api.naming.NamingService;
+import com.alibaba.nacos.api.naming.pojo.Instance;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.Calls;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.Teams;
+import io.fairlead.server.TestMember;
+import io.fairlead.server.adapter.nacos.proto.Payload;
+import io.fairlead.server.replica.Caller;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Teams with one grant each, a read-only user and anonymous callers. */
+@Timeout(180)
+class NacosTeamsTest {
+    private static final String OFFSET = "nacos.server.grpc.port.offset";
+    private static final String GROUP = "DEFAULT_GROUP";
+    private static final Payload EMPTY = Payload.getDefaultInstance();
+
+    private static TestMember member;
+    private static HttpTester http;
+    private static Teams teams;
+    private static String a;
+    private static String b;
+    private static String reader;
+    private static String root;
+
+    @BeforeAll
+    static void start() throws IOException {
+        System.setProperty(OFFSET, "0");
+        member = new TestMember("--bcrypt-cost=4");
+        http = new HttpTester(member.port());
+        teams = Teams.enable(http).role("open", "read service open").anonymous("nacos", "open");
+        a = user("a", "write service a-*");
+        b = user("b", "write document b.txt");
+        reader = user("reader", "read namespace public");
+        root = teams.token("admin", "root");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        System.clearProperty(OFFSET);
+        member.close();
+    }
+
+    /** Adds a user, and returns an API token for it. */
+    private static String user(String name, String... grants) {
+        return teams.user(name, grants).token(name, name);
+    }
+
+    private static Answer send(String token, String method, String path) {
+        return http.send(method, "/nacos/v1/" + path, "", "accessToken", token);
+    }
+
+    private static String ok(String token, String method, String path) {
+        Answer answer = send(token, method, path);
+        assertThat(answer.status()).as(path + ": " + answer.body()).isEqualTo(200);
+        return answer.body();
+    }
+
+    private static void register(String service, String ip) {
+        ok(root, "POST", "ns/instance?ephemeral=false&port=80&serviceName=" + service + "&ip=" + ip);
+    }
+
+    private static void publish(String document, String content) {
+        ok(root, "POST", "cs/configs?dataId=" + document + "&content=" + content);
+    }
+
+    private static String instancesOf(String service) {
+        return ok(root, "GET", "ns/instance/list?serviceName=" + service);
+    }
+
+    /** A gRPC connection whose requests can have any token. */
+    private static final class Connection implements AutoCloseable {
+        private final Calls calls;
+        private final TestMember.Stream<Payload, Payload> pushes;
+
+        Connection() throws InterruptedException {
+            this(member);
+        }
+
+        Connection(TestMember server) throws InterruptedException {
+            calls = new Calls(server.port());
+            pushes = calls.open("BiRequestStream/requestBiStream", EMPTY, EMPTY);
+            pushes.send(payload("ConnectionSetup", "", "{'abilityTable':{}}"));
+            pushes.next();
+        }
+
+        private static Payload payload(String type, String token, String json) {
+            Payload.Builder payload = Payload.newBuilder();
+            payload.getMetadataBuilder().setType(type + "Request").putHeaders("accessToken", token);
+            payload.getBodyBuilder().setValue(TestMember.utf8(json.replace('\'', '"')));
+            return payload.build();
+        }
+
+        JsonNode call(String token, String type, String json) {
+            return NacosGrpcRequest.of(Caller.SERVER, calls.call("Request/request", payload(type, token, json), EMPTY))
+                    .json();
+        }
+
+        int errorOf(String token, String type, String json) {
+            return call(token, type, json).path("errorCode").asInt();
+        }
+
+        /** Returns the pushes up to the first that contains a text. */
+        String pushesUntil(String text) throws InterruptedException {
+            StringBuilder all = new StringBuilder();
+            while (all.indexOf(text) < 0) {
+                Payload push = pushes.next();
+                all.append(push.getMetadata().getType())
+                        .append(push.getBody().getValue().toStringUtf8());
+            }
+            return all.toString();
+        }
+
+        @Override
+        public void close() {
+            pushes.close();
+            calls.close();
+        }
+    }
+
+    private static String listenTo(String... documents) {
+        return "{'configListenContexts':[{'dataId':'" + String.join("'},{'dataId':'", documents) + "'}]}";
+    }
+
+    private static Answer poll(String token, int millis, String... documents) {
+        String lines = String.join("%02DEFAULT_GROUP%02%01", documents) + "%02DEFAULT_GROUP%02%01";
+        return http.send(
+                "POST",
+                "/nacos/v1/cs/configs/listener?Listening-Configs=" + lines,
+                "",
+                "accessToken",
+                token,
+                "Long-Pulling-Timeout",
+                Integer.toString(millis));
+    }
+
+    @Test
+    void one_service_grant_covers_instances_and_metadata() {
+        String instance = "?serviceName=a-web&ip=192.0.2.1&port=80";
+        for (String route : List.of(
+                "POST ns/instance" + instance,
+                "PUT ns/instance/beat" + instance,
+                "PUT ns/instance" + instance + "&weight=2",
+                "POST ns/service?serviceName=a-web&protectThreshold=0.5",
+                "DELETE ns/instance" + instance,
+                "DELETE ns/service?serviceName=a-web")) {
+            String[] parts = route.split(" ", 2);
+            for (String other : List.of(b, reader, "")) {
+                assertThat(send(other, parts[0], parts[1]).status()).as(route).isEqualTo(403);
+            }
+            ok(a, parts[0], parts[1]);
+        }
+    }
+
+    @Test
+    void one_document_grant_covers_publishing_beta_history_and_import() throws IOException {
+        for (String route : List.of(
+                "POST cs/configs?dataId=b.txt&content=1",
+                "POST cs/configs?dataId=b.txt&content=2&casMd5=c4ca4238a0b923820dcc509a6f75849b",
+                "POST cs/configs?dataId=b.txt&content=3&betaIps=192.0.2.1",
+                "DELETE cs/configs?dataId=b.txt&beta=true",
+                "DELETE cs/configs?dataId=b.txt")) {
+            String[] parts = route.split(" ", 2);
+            ok(b, parts[0], parts[1]);
+            for (String other : List.of(a, reader, "")) {
+                assertThat(send(other, parts[0], parts[1]).status()).as(route).isEqualTo(403);
+            }
+        }
+        assertThat(ok(b, "GET", "cs/history?dataId=b.txt")).contains("\"srcUser\":\"b\"");
+        assertThat(send(a, "GET", "cs/history?dataId=b.txt").status()).isEqualTo(403);
+        assertThat(previewImport(b, "b.txt").body()).contains("1 new");
+        assertThat(previewImport(b, "other.txt").status()).isEqualTo(403);
+    }
+
+    private static Answer previewImport(String token, String document) throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            zip.putNextEntry(new ZipEntry("DEFAULT_GROUP/" + document));
+            zip.write('x');
+        }
+        return http.send("POST", "/nacos/import", archive.toByteArray(), "accessToken", token);
+    }
+
+    @Test
+    void lists_are_filtered_before_they_are_paged() {
+        String token = user("lister", "write service m-* lists", "write document m-* lists");
+        for (String name : List.of("hidden", "m-1", "m-2")) {
+            register(name + "&namespaceId=lists", "192.0.2.1");
+            ok(root, "POST", "ns/service?namespaceId=lists&serviceName=" + name + "-declared");
+            publish(name + "&tenant=lists", "x");
+        }
+        String page = "namespaceId=lists&pageSize=1&pageNo=2";
+
+        assertThat(ok(token, "GET", "ns/service/list?" + page)).isEqualTo("{\"count\":4,\"doms\":[\"m-1-declared\"]}");
+        assertThat(ok(token, "GET", "ns/catalog/services?" + page)).contains("\"count\":2", "m-2");
+        assertThat(ok(token, "GET", "cs/configs?search=blur&" + page)).contains("\"totalCount\":2", "m-2");
+        assertThat(send(token, "GET", "console/namespaces").json().findValuesAsText("namespace"))
+                .containsExactly("lists");
+        assertThat(ok(a, "GET", "ns/service/list?" + page)).isEqualTo("{\"count\":0,\"doms\":[]}");
+        assertThat(send("", "GET", "console/namespaces").json().findValuesAsText("namespace"))
+                .containsExactly("");
+    }
+
+    @Test
+    void a_namespace_record_needs_write_access_to_the_whole_namespace() {
+        String whole = user("whole", "write namespace shop");
+        String part = user("part", "write group DEFAULT_GROUP shop");
+        String create = "console/namespaces?customNamespaceId=shop&namespaceName=Shop";
+        String delete = "console/namespaces?namespaceId=shop";
+
+        assertThat(send(part, "POST", create).status()).isEqualTo(403);
+        ok(whole, "POST", create);
+        assertThat(ok(part, "GET", "console/namespaces")).contains("Shop");
+        assertThat(ok(reader, "GET", "console/namespaces")).doesNotContain("shop");
+        assertThat(send(part, "DELETE", delete).status()).isEqualTo(403);
+        ok(whole, "DELETE", delete);
+    }
+
+    @Test
+    void credentials_take_precedence_over_the_anonymous_role_in_every_place() throws Exception {
+        String list = "/nacos/v1/ns/instance/list?serviceName=";
+        assertThat(http.send("GET", list + "open").status()).isEqualTo(200);
+        assertThat(http.send("GET", list + "a-x").status()).isEqualTo(403);
+        for (String token : List.of(a, "wrong")) {
+            String url = list + (token.equals(a) ? "a-x" : "open");
+            assertThat(List.of(
+                            http.send("GET", url + "&accessToken=" + token),
+                            http.send("GET", url + "&username=any:name&password=" + token),
+                            http.send(
+                                    "GET",
+                                    url,
+                                    "accessToken=" + token,
+                                    "content-type",
+                                    "application/x-www-form-urlencoded"),
+                            http.send("GET", url, "", "accessToken", token),
+                            http.send("GET", url, "", Teams.bearer(token))))
+                    .extracting(Answer::status)
+                    .containsOnly(token.equals(a) ? 200 : 403);
+        }
+        try (Connection connection = new Connection()) {
+            String query = "{'serviceName':'%s','headers':{'accessToken':'%s'}}";
+            assertThat(connection.errorOf("", "ServiceQuery", query.formatted("open", "")))
+                    .isZero();
+            assertThat(connection.errorOf("", "ServiceQuery", query.formatted("a-x", a)))
+                    .isZero();
+            assertThat(connection.errorOf("", "ServiceQuery", query.formatted("open", "wrong")))
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void login_reports_the_root_role_and_not_the_name() {
+        assertThat(ok("", "POST", "auth/login?username=root&password=" + a)).contains("\"globalAdmin\":false");
+        assertThat(ok("", "POST", "auth/login?username=any&password=" + root)).contains("\"globalAdmin\":true");
+    }
+
+    @Test
+    void an_unreadable_document_does_not_disturb_other_listeners() throws Exception {
+        String token = user("mixed", "read document mixed");
+        publish("secret", "1");
+        try (Connection connection = new Connection()) {
+            assertThat(connection
+                            .call(token, "ConfigBatchListen", listenTo("secret", "missing", "mixed"))
+                            .toString())
+                    .contains("\"success\":true", "\"changedConfigs\":[]");
+
+            publish("secret", "2");
+            publish("mixed", "1");
+
+            assertThat(connection.pushesUntil("mixed")).doesNotContain("secret");
+        }
+        assertThat(poll(token, 30_000, "secret", "mixed").body())
+                .contains("mixed")
+                .doesNotContain("secret");
+        assertThat(poll(token, 30_000, "secret").status()).isEqualTo(403);
+    }
+
+    @Test
+    void pushes_stop_when_the_user_is_deleted() throws Exception {
+        String token = user("gone", "read namespace public");
+        try (Connection connection = new Connection();
+                DatagramSocket udp = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            connection.call(token, "SubscribeService", "{'serviceName':'watched'}");
+            connection.call(token, "ConfigBatchListen", listenTo("watched.txt"));
+            ok(token, "GET", "ns/instance/list?serviceName=watched&udpPort=" + udp.getLocalPort());
+            connection.pushesUntil("watched");
+            teams.deleteUser("gone");
+
+            register("watched", "192.0.2.66");
+            publish("watched.txt", "1");
+
+            // The pushes for these subscriptions follow those of the changes above.
+            connection.call(reader, "SubscribeService", "{'serviceName':'later'}");
+            assertThat(connection.pushesUntil("later")).doesNotContain("192.0.2.66", "watched.txt");
+            ok(reader, "GET", "ns/instance/list?serviceName=later&udpPort=" + udp.getLocalPort());
+            udp.setSoTimeout(60_000);
+            byte[] received = new byte[4096];
+            do {
+                udp.receive(new DatagramPacket(received, received.length));
+                assertThat(new String(received, UTF_8)).doesNotContain("192.0.2.66");
+            } while (!new String(received, UTF_8).contains("later"));
+        }
+    }
+
+    @Test
+    void another_user_on_the_connection_cannot_remove_subscriptions_or_instances() throws Exception {
+        String instance = "{'serviceName':'a-shared','type':'%sInstance','instance':{'ip':'%s'}}";
+        try (Connection connection = new Connection()) {
+            connection.call(a, "Instance", instance.formatted("register", "192.0.2.1"));
+            connection.call(a, "SubscribeService", "{'serviceName':'a-shared'}");
+
+            connection.call(reader, "SubscribeService", "{'serviceName':'a-shared','subscribe':false}");
+            assertThat(connection.errorOf(reader, "Instance", instance.formatted("deregister", "192.0.2.1")))
+                    .isEqualTo(403);
+            connection.call(root, "Instance", instance.formatted("register", "192.0.2.2"));
+
+            assertThat(connection.pushesUntil("192.0.2.2")).contains("192.0.2.1");
+            assertThat(instancesOf("a-shared")).contains("192.0.2.1");
+        }
+    }
+
+    @Test
+    void subscriptions_and_listeners_count_as_watches() throws Exception {
+        String token = user("limited", "read namespace public");
+        Base64.Encoder base64 = Base64.getEncoder();
+        teams.call(
+                "POST",
+                "/v3/kv/put",
+                "{\"key\":\"%s\",\"value\":\"%s\"}"
+                        .formatted(
+                                base64.encodeToString("@sys/limits/user/limited".getBytes(UTF_8)),
+                                base64.encodeToString("watches=2".getBytes(UTF_8))));
+        try (Connection connection = new Connection()) {
+            assertThat(poll(token, 30_000, "1", "2", "3").status()).isEqualTo(429);
+            assertThat(connection.errorOf(token, "SubscribeService", "{'serviceName':'1'}"))
+                    .isZero();
+            assertThat(connection.errorOf(token, "ConfigBatchListen", listenTo("counted")))
+                    .isZero();
+            assertThat(connection.errorOf(token, "ConfigBatchListen", listenTo("counted")))
+                    .isZero();
+            assertThat(connection.errorOf(token, "ConfigBatchListen", listenTo("2")))
+                    .isEqualTo(429);
+            assertThat(connection.errorOf(token, "SubscribeService", "{'serviceName':'2'}"))
+                    .isEqualTo(429);
+
+            publish("counted", "1");
+            assertThat(connection
+                            .call(token, "ConfigBatchListen", listenTo("counted", "2"))
+                            .findValuesAsText("dataId"))
+                    .containsExactly("counted");
+
+            connection.call(token, "SubscribeService", "{'serviceName':'1','subscribe':false}");
+            assertThat(connection.errorOf(token, "SubscribeService", "{'serviceName':'2'}"))
+                    .isZero();
+        }
+    }
+
+    private static Properties client(String user, String password) {
+        Properties properties = new Properties();
+        properties.putAll(Map.of("serverAddr", "127.0.0.1:" + member.port(), "username", user, "password", password));
+        return properties;
+    }
+
+    private static void listen(ConfigService client, String document, List<String> heard) throws NacosException {
+        client.addListener(document, GROUP, new AbstractListener() {
+            @Override
+            public void receiveConfigInfo(String content) {
+                heard.add(content);
+            }
+        });
+    }
+
+    /** The Java clients of one application. */
+    private record Application(NamingService naming, ConfigService configs) implements AutoCloseable {
+        static Application of(String user, String password) throws NacosException {
+            return new Application(
+                    NacosFactory.createNamingService(client(user, password)),
+                    NacosFactory.createConfigService(client(user, password)));
+        }
+
+        List<String> addressesOf(String service) throws NacosException {
+            return naming.getAllInstances(service).stream().map(Instance::getIp).toList();
+        }
+
+        @Override
+        public void close() throws NacosException {
+            naming.shutDown();
+            configs.shutDown();
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void the_java_clients_of_two_teams_do_their_own_work_and_not_the_others() throws Exception {
+        teams.user("orders", "write group orders").user("billing", "write group billing");
+        try (Application orders = Application.of("orders", "orders");
+                Application billing = Application.of("any", teams.token("billing", "billing"));
+                Application readOnly = Application.of("reader", "reader");
+                Application anonymous = Application.of("", "")) {
+            Map<String, Application> byGroup = Map.of("orders", orders, "billing", billing);
+            for (String group : byGroup.keySet()) {
+                Application own = byGroup.get(group);
+                Application other = own == orders ? billing : orders;
+                own.naming.registerInstance("api", group, "192.0.2.1", 80);
+                assertThat(own.configs.publishConfig("api.txt", group, group)).isTrue();
+
+                for (Application writer : List.of(other, readOnly, anonymous)) {
+                    assertDenied(() -> writer.naming.registerInstance("api", group, "192.0.2.66", 80));
+                    assertThat(writer.configs.publishConfig("api.txt", group, "forged"))
+                            .isFalse();
+                    assertThat(writer.configs.removeConfig("api.txt", group)).isFalse();
+                }
+                for (Application stranger : List.of(other, anonymous)) {
+                    assertDenied(() -> stranger.naming.getAllInstances("api", group));
+                    assertDenied(() -> stranger.configs.getConfig("api.txt", group, 30_000));
+                }
+                assertThat(other.naming.getServicesOfServer(1, 10, group).getData())
+                        .isEmpty();
+                for (Application allowed : List.of(own, readOnly)) {
+                    assertThat(allowed.naming.getServicesOfServer(1, 10, group).getData())
+                            .containsExactly("api");
+                    assertThat(allowed.naming.getAllInstances("api", group))
+                            .extracting(Instance::getIp)
+                            .containsExactly("192.0.2.1");
+                    assertThat(allowed.configs.getConfig("api.txt", group, 30_000))
+                            .isEqualTo(group);
+                }
+
+                own.naming.deregisterInstance("api", group, "192.0.2.1", 80);
+                assertThat(own.configs.removeConfig("api.txt", group)).isTrue();
+                eventually(() -> assertThat(readOnly.naming.getAllInstances("api", group))
+                        .isEmpty());
+            }
+            assertThat(anonymous.addressesOf("open")).isEmpty();
+        }
+    }
+
+    private static void assertDenied(ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        NacosException.class, e -> assertThat(e.getErrCode()).isEqualTo(403));
+    }
+
+    @Test
+    @Tag("extended")
+    void the_java_client_recovers_when_its_permission_returns() throws Exception {
+        teams.user("paused", "write service paused", "write document paused.txt");
+        List<String> heard = new CopyOnWriteArrayList<>();
+        try (Application paused = Application.of("paused", "paused")) {
+            listen(paused.configs, "paused.txt", heard);
+            listen(paused.configs, "granted-later.txt", heard);
+            publish("granted-later.txt", "granted");
+            paused.naming.registerInstance("paused", "192.0.2.1", 80);
+            assertThat(paused.addressesOf("paused")).hasSize(1);
+            assertThat(paused.configs.publishConfig("paused.txt", GROUP, "first"))
+                    .isTrue();
+            eventually(() -> assertThat(heard).contains("first"));
+
+            teams.call("DELETE", "/auth/v1/roles/paused/grants?type=service&name=paused", "");
+            teams.call("DELETE", "/auth/v1/roles/paused/grants?type=document&name=paused.txt", "");
+            register("paused", "192.0.2.2");
+            publish("paused.txt", "second");
+
+            eventually(() -> assertThat(instancesOf("paused")).doesNotContain("192.0.2.1"));
+            assertThat(paused.addressesOf("paused")).containsExactly("192.0.2.1");
+            assertThat(heard).doesNotContain("second", "granted");
+
+            teams.grant("paused", "write service paused").grant("paused", "read document *");
+
+            eventually(() -> assertThat(paused.addressesOf("paused")).hasSize(2));
+            eventually(() -> assertThat(heard).contains("second", "granted"));
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void an_instance_outlives_the_login_token_but_not_the_password() throws Exception {
+        try (TestMember brief = new TestMember("--bcrypt-cost=4", "--auth-token-ttl=2");
+                Connection stays = new Connection(brief);
+                Connection ends = new Connection(brief)) {
+            HttpTester api = new HttpTester(brief.port());
+            Teams users = Teams.enable(api).user("stays", "write service web").user("app", "write service web");
+            String instance = "{'serviceName':'web','instance':{'ip':'%s'}}";
+            assertThat(stays.errorOf(AdapterSupport.token(api, "stays"), "Instance", instance.formatted("192.0.2.1")))
+                    .isZero();
+            assertThat(ends.errorOf(AdapterSupport.token(api, "app"), "Instance", instance.formatted("192.0.2.2")))
+                    .isZero();
+            AdapterSupport.expiredToken(api); // The earlier tokens have then expired too.
+
+            users.call("POST", "/v3/auth/user/changepw", "{\"name\":\"app\",\"password\":\"new\"}");
+
+            ends.pushesUntil("ConnectResetRequest");
+            eventually(() -> assertThat(users.call("GET", "/registry/v1/services/web", "")
+                            .json()
+                            .findValuesAsText("host"))
+                    .containsExactly("192.0.2.1"));
+        }
+    }
+}
