@@ -180,7 +180,7 @@ final class CommandDispatch {
             case TREE -> {
                 TreeRequest writes = (TreeRequest) request;
                 yield writes.getTerm() == 0 || writes.getTerm() == command.term()
-                        ? tree.execute(writes, command.awaited())
+                        ? tree.execute(writes, user, command.awaited())
                         : KvResult.failed(KvError.LEADER_CHANGED);
             }
             case AUTH -> auth.execute((ChangeAuthRequest) request);

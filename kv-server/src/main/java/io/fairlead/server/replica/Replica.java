@@ -9,6 +9,7 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.lease.LeaseKeeper;
@@ -774,6 +775,12 @@ public final class Replica implements AutoCloseable {
     @Internal
     public Rights rights(Caller caller) {
         return authorizer.rights(caller);
+    }
+
+    /** {@return this member's users and roles, for checking an owner that the server has stored} */
+    @Internal
+    public Accounts accounts() {
+        return store.accounts();
     }
 
     /** Returns the {@link Owner} of a request, for what outlives the request. The server is its own owner. */

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class TreeExecutor {
     private static final int ENOUGH_BYTES = 8 << 20;
 
+    private final StoreWriter store;
     private final MvccWriter keys;
     private final LimitTable limits;
     private final LeaseTable leases;
@@ -44,6 +45,7 @@ public final class TreeExecutor {
 
     /** Changes go to {@code store}. */
     public TreeExecutor(StoreWriter store) {
+        this.store = store;
         keys = store.keys();
         limits = store.limits();
         leases = store.leases();
@@ -68,8 +70,11 @@ public final class TreeExecutor {
     /**
      * Answers with the body of a {@code TreeResponse}, if the command {@code isAwaited}. Writes that have no result in it were not
      * tried, since those before them were enough for one command.
+     *
+     * @param user who has sent the writes; empty for the server, or if authentication is disabled
      */
-    public KvResult execute(TreeRequest request, boolean isAwaited) {
+    public KvResult execute(TreeRequest request, String user, boolean isAwaited) {
+        String writer = store.featureLevel().current().number() >= FeatureLevel.RESOURCE_GRANTS ? user : "";
         TreeResponse.Builder response = TreeResponse.newBuilder();
         int refusal = refusal(request);
         long bytes = 0;
@@ -77,7 +82,7 @@ public final class TreeExecutor {
         for (int i = 0; i < request.getWritesCount() && bytes < ENOUGH_BYTES; i++) {
             TreeWriteResult.Builder result = TreeWriteResult.newBuilder().setError(refusal);
             if (refusal == 0) {
-                TreeEdit edit = new TreeEdit(stored, keys.revision() + 1, request, isAwaited);
+                TreeEdit edit = new TreeEdit(stored, keys.revision() + 1, request, writer, isAwaited);
                 make(request.getWrites(i), edit, result, exceededLimits);
                 bytes += edit.bytes();
             }

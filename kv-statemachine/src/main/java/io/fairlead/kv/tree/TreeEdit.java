@@ -35,6 +35,7 @@ public final class TreeEdit {
     private final Stored stored;
     private final long zxid;
     private final TreeRequest request;
+    private final String writer;
     private final Map<String, Optional<MessageLite>> changes = new LinkedHashMap<>();
 
     private final boolean hasResults;
@@ -55,6 +56,12 @@ public final class TreeEdit {
 
     /** Begins revision {@code zxid}, for whoever has sent {@code request}; results are empty unless it {@code hasResults}. */
     public TreeEdit(Stored stored, long zxid, TreeRequest request, boolean hasResults) {
+        this(stored, zxid, request, "", hasResults);
+    }
+
+    /** As above, and stores the user {@code writer} with the data that it writes. */
+    public TreeEdit(Stored stored, long zxid, TreeRequest request, String writer, boolean hasResults) {
+        this.writer = writer;
         this.hasResults = hasResults;
         this.stored = stored;
         this.zxid = zxid;
@@ -84,6 +91,10 @@ public final class TreeEdit {
     public TreeOpResult apply(TreeOp op) {
         Reason.QUOTA_EXCEEDED.unless(readBytes < MAX_READ_BYTES && writtenBytes < MAX_WRITTEN_BYTES);
         Reason.BAD_ARGUMENTS.unless(TreePaths.isValid(op.getSequential() ? op.getPath() + "0" : op.getPath()));
+        if (op.getHidesRegistry() && op.getType() != TreeOp.Type.CREATE) {
+            Znode node = node(op.getPath());
+            Reason.NO_NODE.unless(node == null || !node.getOfRegistry());
+        }
         return switch (op.getType()) {
             case CREATE -> create(op);
             case DELETE -> delete(op);
@@ -109,6 +120,7 @@ public final class TreeEdit {
         Znode node = op.getNode().toBuilder()
                 .clearAcl()
                 .addAllAcl(acl)
+                .setWriter(writer)
                 .setCzxid(zxid)
                 .setMzxid(zxid)
                 .setCtime(request.getTimeMillis())
@@ -151,7 +163,11 @@ public final class TreeEdit {
         Znode old = allowed(op.getPath(), Acls.WRITE);
         requireVersion(op, old);
         Znode.Builder node = skipLostVersions(old);
-        node.clearData().setVersion(node.getVersion() + 1).setMzxid(zxid).setMtime(request.getTimeMillis());
+        node.clearData()
+                .setWriter(writer)
+                .setVersion(node.getVersion() + 1)
+                .setMzxid(zxid)
+                .setMtime(request.getTimeMillis());
         if (op.getNode().hasData()) {
             node.setData(op.getNode().getData());
             grows |= node.getData().size() > old.getData().size();
@@ -200,7 +216,7 @@ public final class TreeEdit {
         }
         return TreeOpResult.newBuilder()
                 .setPath(path)
-                .setNode(node.toBuilder().clearData().clearAcl())
+                .setNode(node.toBuilder().clearData().clearAcl().clearWriter())
                 .setDataLength(node.getData().size())
                 .setChildren(isNew ? TreePaths.firstChildren(path, node) : children(path, node))
                 .build();

@@ -3,6 +3,7 @@ package io.fairlead.kv.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeChildren;
 import java.util.Arrays;
@@ -23,6 +24,9 @@ public final class TreePaths {
     /** With a number behind it, the key of a session. */
     public static final String SESSIONS = ROOT + "sessions/";
 
+    /** With the number of a session after it, the key that lists the session's owners. */
+    public static final String OWNERS = ROOT + "owners/";
+
     /** The nodes that are there without a key, and how many children they begin with. */
     public static final Map<String, Integer> BUILT_IN =
             Map.of("/", 1, "/zookeeper", 2, "/zookeeper/config", 0, "/zookeeper/quota", 0);
@@ -38,6 +42,11 @@ public final class TreePaths {
     /** The key of a node. */
     public static byte[] key(String path) {
         return (NODES + path).getBytes(UTF_8);
+    }
+
+    /** The keys of a node's descendants. For the root, they include its own. */
+    public static KeyRange below(String path) {
+        return KeyRange.ofPrefix(key(child(path, "")));
     }
 
     /** The path of a key; null if it is no node's. */

@@ -12,6 +12,7 @@ record ConnectionContext(
         Executor loop,
         TreeCache treeCache,
         SessionTracker sessions,
+        SessionOwners owners,
         WatchTable watches,
         TurnQueue turns,
         FloodGate.Lane burstLane,

@@ -19,9 +19,12 @@ import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.ForwardingCaller;
+import io.fairlead.server.replica.Owner;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ReplicaException;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -32,19 +35,24 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identities of a connection. ACLs are checked against its IP address and digests. For the store, it is the user
- * whose name and password match one of its digest credentials.
+ * whose password or API token is in the last of its valid digest credentials.
  *
  * <p><b>Threads:</b> the adapter's event loop; any for {@link Caller}'s methods.
  */
 final class ConnectionCredentials implements Caller {
+    static final String CALL = "zookeeper";
+
     private static final int IDENTITY_OVERHEAD_BYTES = 192;
 
     private final Replica replica;
+    private final SessionOwners owners;
     private final BasicAuthenticator authenticator;
     private final Channel channel;
     private final String address;
@@ -52,12 +60,17 @@ final class ConnectionCredentials implements Caller {
     private final List<ZnodeAcl> identities = new ArrayList<>();
     private final MemoryBudget.Account memory;
     private volatile String basicCredentials = "";
-    private volatile String token = "";
+
+    /** Null without a token. An owner outlives the login token, as a session must. */
+    private volatile @Nullable Caller authenticated;
+
+    private volatile @Nullable Login login;
 
     ConnectionCredentials(
-            Replica replica, BasicAuthenticator authenticator, Channel channel, Supplier<String> commonName) {
+            SessionOwners owners, BasicAuthenticator authenticator, Channel channel, Supplier<String> commonName) {
         this.commonName = commonName;
-        this.replica = replica;
+        this.owners = owners;
+        replica = owners.replica();
         this.authenticator = authenticator;
         this.channel = channel;
         memory = replica.memory().open(MemoryBudget.Use.SUBSCRIPTIONS);
@@ -106,11 +119,50 @@ final class ConnectionCredentials implements Caller {
     }
 
     private CompletionStage<Boolean> authenticate(String candidate) {
+        return exchange(candidate).thenCompose(any -> {
+            if (!candidate.equals(basicCredentials) || isTokenCurrent()) {
+                return completedFuture(true);
+            }
+            authenticator.invalidate(candidate); // The token was cached before a change of the user.
+            return exchange(candidate);
+        });
+    }
+
+    private boolean isTokenCurrent() {
+        return owners.authRevision() == 0
+                ? token().isEmpty()
+                : !token().isEmpty() && !replica.user(this).isEmpty();
+    }
+
+    private void setToken(String token) {
+        authenticated = token.isEmpty()
+                ? null
+                : replica.ownerOf(new ForwardingCaller(this) {
+                    @Override
+                    public String token() {
+                        return token;
+                    }
+                });
+        updateLogin();
+    }
+
+    /** Looks up whom the credentials name now. A certificate can name a user that is added later. */
+    synchronized void updateLogin() {
+        login = Login.of(this, replica, owners.accounts());
+    }
+
+    /** The owner that a session needs for these credentials; null if they name no user. */
+    @Nullable
+    Login login() {
+        return login;
+    }
+
+    private CompletionStage<Boolean> exchange(String candidate) {
         return authenticator
                 .authenticate(this, candidate)
                 .thenApply(issued -> {
                     basicCredentials = candidate;
-                    token = issued;
+                    setToken(issued);
                     return true;
                 })
                 .exceptionallyCompose(failure -> {
@@ -119,25 +171,27 @@ final class ConnectionCredentials implements Caller {
                     }
                     if (candidate.equals(basicCredentials)) {
                         basicCredentials = "";
-                        token = "";
+                        setToken("");
                     }
                     return completedFuture(true);
                 });
     }
 
-    /** Authenticates again, because a session can outlive any token. */
+    /** Authenticates again if authentication has been enabled or disabled since the client did. */
     void refreshToken() {
-        if (!basicCredentials.isEmpty()) {
+        if (!basicCredentials.isEmpty() && token().isEmpty() != (owners.authRevision() == 0)) {
             var unused = authenticate(basicCredentials);
         }
     }
 
-    List<ZnodeAcl> identities() {
-        String user = replica.user(this);
-        return user.isEmpty()
+    ZnodeRights rights() {
+        return new ZnodeRights(replica.rights(this), owners.services());
+    }
+
+    List<ZnodeAcl> identities(ZnodeRights rights) {
+        return rights.rights().user().isEmpty()
                 ? identities
-                : Stream.concat(identities.stream(), Stream.of(Acls.identity("user", user)))
-                        .toList();
+                : Stream.concat(identities.stream(), rights.identity()).toList();
     }
 
     /** Releases the memory of the identities. */
@@ -145,7 +199,7 @@ final class ConnectionCredentials implements Caller {
         memory.close();
     }
 
-    /** Whether the client is authenticated, or authentication is disabled. */
+    /** Whether the client is authenticated or has the anonymous role, or authentication is disabled. */
     boolean isUser() {
         return replica.allows(this, Need.USER);
     }
@@ -159,12 +213,22 @@ final class ConnectionCredentials implements Caller {
     }
 
     /** Authorizes a read through the replica, so that it is counted and audited. Throws if it is rejected. */
-    void requireReadPermission(KeyRange range) {
+    void require(String path, BiPredicate<ZnodeRights, String> permission) {
+        Need need = ZnodeRights.need(owners.services(), path, permission);
         try {
-            Reason.NO_AUTH.unless(replica.read(this, Need.reading(range), Freshness.LOCAL, Length.SHORT, store -> true)
+            Reason.NO_AUTH.unless(replica.read(this, need, Freshness.LOCAL, Length.SHORT, store -> true)
                     .toCompletableFuture()
                     .getNow(false));
         } catch (CompletionException e) {
+            throw new TreeException(toErrorReason(e));
+        }
+    }
+
+    /** Counts a watch against the user's limits, or throws. Returns the action that ends the count. */
+    Runnable countWatch(String path) {
+        try {
+            return replica.countWatch(this, ZnodeRights.keyOf(path));
+        } catch (ReplicaException e) {
             throw new TreeException(toErrorReason(e));
         }
     }
@@ -191,7 +255,14 @@ final class ConnectionCredentials implements Caller {
 
     @Override
     public String token() {
-        return token;
+        Caller current = authenticated;
+        return current == null ? "" : current.token();
+    }
+
+    @Override
+    public @Nullable Owner owner() {
+        Caller current = authenticated;
+        return current == null ? null : current.owner();
     }
 
     @Override
@@ -201,7 +272,7 @@ final class ConnectionCredentials implements Caller {
 
     @Override
     public String call() {
-        return "zookeeper";
+        return CALL;
     }
 
     @Override

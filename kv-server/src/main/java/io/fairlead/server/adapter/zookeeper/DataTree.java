@@ -23,7 +23,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -134,7 +133,17 @@ final class DataTree {
     }
 
     private static long sizeOf(String path, @Nullable Znode node) {
-        return node == null ? 0 : NODE_BYTES + 2 * IndexAllowance.sizeOf(path) + sizeOfData(node) + sizeOfAcl(node);
+        return node == null
+                ? 0
+                : NODE_BYTES
+                        + 2 * IndexAllowance.sizeOf(path)
+                        + sizeOfData(node)
+                        + sizeOfAcl(node)
+                        + sizeOfWriter(node);
+    }
+
+    private static long sizeOfWriter(Znode node) {
+        return node.getWriter().isEmpty() ? 0 : IndexAllowance.sizeOf(node.getWriter());
     }
 
     private static long sizeOfData(Znode node) {
@@ -166,6 +175,9 @@ final class DataTree {
     /** By how much a put through the etcd API would enlarge the tree. */
     long growth(ByteString storeKey, ByteString value) {
         String key = storeKey.toStringUtf8();
+        if (key.startsWith(TreePaths.OWNERS)) {
+            return 0; // not kept in the tree
+        }
         if (!key.startsWith(TreePaths.NODES + "/")) {
             // Only a session counts as a small change: an operator needs one to delete nodes.
             return sizeOfEntry(key) + (isSessionKey(key) ? 0 : ENTRY_BYTES);
@@ -256,18 +268,18 @@ final class DataTree {
         return counted == null ? TreePaths.firstChildren(path, node) : counted;
     }
 
-    /** Counts the descendants of a node, unless there are more than {@code most}. */
-    OptionalInt countDescendants(String path, int most) {
+    /** Whether a node has at most {@code most} descendants. */
+    boolean hasFewDescendants(String path, int most) {
         int count = 0;
         for (Queue<String> open = new ArrayDeque<>(List.of(path)); !open.isEmpty(); ) {
             String parent = open.remove();
             count += childNames(parent).size();
             if (count > most) {
-                return OptionalInt.empty();
+                return false;
             }
             childNames(parent).forEach(name -> open.add(TreePaths.child(parent, name)));
         }
-        return OptionalInt.of(count);
+        return true;
     }
 
     /** Returns the revision at which a connection last attached to a session, or 0 if the session has ended. */

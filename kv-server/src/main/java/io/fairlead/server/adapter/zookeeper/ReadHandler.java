@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.zookeeper;
 
-import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.tree.Acls;
@@ -13,10 +12,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.Collection;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
 
@@ -24,6 +23,7 @@ import java.util.function.ToIntBiFunction;
 final class ReadHandler implements WatchTable.Watcher {
     private static final int COSTLY_BYTES = 64 << 10;
     private static final int COSTLY_NAMES = 2_000;
+    private static final int MAX_FILTERED_NAMES = 500_000;
 
     private final TreeCache treeCache;
     private final WatchTable watches;
@@ -42,15 +42,22 @@ final class ReadHandler implements WatchTable.Watcher {
         DataTree tree = treeCache.tree();
         return switch (request.skipBytes(Integer.BYTES).readInt()) {
             case OpCode.GET_DATA -> {
-                Znode node = tree.find(Jute.readString(request));
-                yield node != null && node.getData().size() > COSTLY_BYTES;
+                String path = Jute.readString(request);
+                Znode node = tree.find(path);
+                yield node != null && (node.getData().size() > COSTLY_BYTES || isStatCostly(path));
             }
+            case OpCode.EXISTS, OpCode.GET_ACL -> isStatCostly(Jute.readString(request));
             case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 ->
                 tree.childNames(Jute.readString(request)).size() > COSTLY_NAMES;
             case OpCode.SET_WATCHES, OpCode.SET_WATCHES2 -> request.readableBytes() > COSTLY_BYTES;
             case OpCode.MULTI_READ, OpCode.GET_EPHEMERALS, OpCode.GET_ALL_CHILDREN_NUMBER -> true;
             default -> false;
         };
+    }
+
+    private boolean isStatCostly(String path) {
+        return treeCache.tree().childNames(path).size() > COSTLY_NAMES
+                && !credentials.rights().mayReadAllBelow(path);
     }
 
     void handle(int xid, int code, ByteBuf in, long session) {
@@ -67,7 +74,11 @@ final class ReadHandler implements WatchTable.Watcher {
                 case OpCode.MULTI_READ -> multiRead(in, out);
                 case OpCode.GET_ACL -> getAcl(Jute.readString(in), out);
                 case OpCode.GET_EPHEMERALS ->
-                    writeNames(treeCache.tree().ephemerals(session, Jute.readString(in)), out);
+                    writeNames(
+                            treeCache.tree().ephemerals(session, Jute.readString(in)).stream()
+                                    .filter(credentials.rights()::mayRead)
+                                    .toList(),
+                            out);
                 case OpCode.ADD_WATCH -> addWatch(Jute.readString(in), in.readInt(), out);
                 case OpCode.CHECK_WATCHES, OpCode.REMOVE_WATCHES ->
                     checkOrRemoveWatch(Jute.readString(in), in.readInt(), code == OpCode.REMOVE_WATCHES);
@@ -77,42 +88,47 @@ final class ReadHandler implements WatchTable.Watcher {
         });
     }
 
-    private void requireKeyPermission(String path) {
-        credentials.requireReadPermission(KeyRange.of(TreePaths.key(path)));
+    private TreeView view() {
+        return new TreeView(treeCache.tree(), credentials.rights());
     }
 
-    private Znode getAuthorized(String path, int permissions) {
-        requireKeyPermission(path);
-        Znode node = treeCache.tree().get(path);
-        Reason.NO_AUTH.unless(Acls.allows(node, permissions, credentials.identities()));
-        return node;
+    /** Checks the roles before anything looks at the tree. */
+    private TreeView authorize(String path, BiPredicate<ZnodeRights, String> permission) {
+        credentials.require(path, permission);
+        return view();
     }
 
-    private void writeStat(String path, Znode node, ByteBuf out) {
-        Jute.writeStat(out, node, node.getData().size(), treeCache.tree().childStats(path, node));
+    private Znode getNode(TreeView view, String path, int permissions) {
+        return TreeView.require(view.findOrAssume(path), permissions, credentials.identities(view.rights()));
+    }
+
+    private static void writeStat(TreeView view, String path, Znode node, ByteBuf out) {
+        Jute.writeStat(out, node, node.getData().size(), view.childStats(path, node));
     }
 
     private void exists(String path, boolean isWatched, ByteBuf out) {
-        if (treeCache.tree().find(path) != null) {
-            writeStat(path, getAuthorized(path, Acls.READ), out);
-        } else {
-            requireKeyPermission(path);
+        TreeView view = authorize(path, ZnodeRights::maySee);
+        boolean exists = view.findOrAssume(path) != null;
+        if (exists) {
+            writeStat(view, path, getNode(view, path, Acls.READ), out);
         }
         if (isWatched) {
             watch(path, WatchTable.DATA);
         }
-        Reason.NO_NODE.unless(treeCache.tree().find(path) != null);
+        Reason.NO_NODE.unless(exists);
     }
 
     private void get(int code, String path, boolean isWatched, ByteBuf out) {
-        Znode node = getAuthorized(path, Acls.READ);
+        TreeView view = authorize(path, code == OpCode.GET_DATA ? ZnodeRights::mayReadIfEmpty : ZnodeRights::maySee);
+        Znode node = getNode(view, path, Acls.READ);
         if (code == OpCode.GET_DATA) {
+            Reason.NO_AUTH.unless(view.showsData(path));
             Jute.writeData(out, node);
         } else {
-            writeNames(treeCache.tree().childNames(path), out);
+            writeNames(view.childNames(path), out);
         }
         if (code != OpCode.GET_CHILDREN) {
-            writeStat(path, node, out);
+            writeStat(view, path, node, out);
         }
         if (isWatched) {
             watch(path, code == OpCode.GET_DATA ? WatchTable.DATA : WatchTable.CHILDREN);
@@ -131,13 +147,20 @@ final class ReadHandler implements WatchTable.Watcher {
     private void multiRead(ByteBuf in, ByteBuf out) {
         int first = out.writerIndex();
         long[] aclEntries = {0};
+        long[] filtered = {0};
+        TreeView view = view();
         Jute.readMultiOps(in, code -> {
             int start = out.writerIndex();
             Reason.BAD_ARGUMENTS.unless((code == OpCode.GET_DATA || code == OpCode.GET_CHILDREN)
                     && !ZooKeeperLimits.MULTI_READ.isExceededBy(start - first));
             String path = Jute.readString(in);
-            Znode node = treeCache.tree().find(path);
+            // A limit that depends on a node must not reveal the node, and filtering the children is not free.
+            Znode node = view.rights().maySee(path) ? view.find(path) : null;
             aclEntries[0] += node == null ? 0 : node.getAclCount();
+            filtered[0] += node == null || view.rights().mayReadAllBelow(path)
+                    ? 0
+                    : view.tree().childNames(path).size();
+            Reason.BAD_ARGUMENTS.unless(filtered[0] <= MAX_FILTERED_NAMES || start == first);
             ZooKeeperLimits.MULTI_READ_ACL_ENTRIES.check(aclEntries[0]);
             try {
                 get(code, path, in.readBoolean(), Jute.writeMultiHeader(out, code));
@@ -150,8 +173,9 @@ final class ReadHandler implements WatchTable.Watcher {
 
     /** Writes a node's ACL. Digests are masked unless the client has the ADMIN permission. */
     private void getAcl(String path, ByteBuf out) {
-        Znode node = getAuthorized(path, Acls.READ | Acls.ADMIN);
-        boolean isAdmin = Acls.allows(node, Acls.ADMIN, credentials.identities());
+        TreeView view = authorize(path, ZnodeRights::mayRead);
+        Znode node = getNode(view, path, Acls.READ | Acls.ADMIN);
+        boolean isAdmin = Acls.allows(node, Acls.ADMIN, credentials.identities(view.rights()));
         List<ZnodeAcl> acl = node.getAclCount() == 0 ? Acls.OPEN : node.getAclList();
         out.writeInt(acl.size());
         for (ZnodeAcl entry : acl) {
@@ -159,7 +183,7 @@ final class ReadHandler implements WatchTable.Watcher {
             Jute.writeString(
                     out, isAdmin || !entry.getScheme().equals("digest") ? entry.getId() : nameOf(entry) + ":x");
         }
-        writeStat(path, node, out);
+        writeStat(view, path, node, out);
     }
 
     private static String nameOf(ZnodeAcl identity) {
@@ -167,7 +191,7 @@ final class ReadHandler implements WatchTable.Watcher {
     }
 
     private void whoAmI(ByteBuf out) {
-        List<ZnodeAcl> identities = credentials.identities();
+        List<ZnodeAcl> identities = credentials.identities(credentials.rights());
         out.writeInt(identities.size());
         for (ZnodeAcl identity : identities) {
             Jute.writeString(out, identity.getScheme());
@@ -179,16 +203,17 @@ final class ReadHandler implements WatchTable.Watcher {
     CompletionStage<Consumer<ByteBuf>> countDescendants(String path) {
         return CompletableFuture.completedFuture(treeCache.tree())
                 .thenCompose(tree -> {
-                    getAuthorized(path, Acls.READ);
-                    OptionalInt few = tree.countDescendants(path, COSTLY_NAMES);
+                    TreeView view = authorize(path, ZnodeRights::maySee);
+                    getNode(view, path, Acls.READ);
                     String prefix = TreePaths.child(path, "");
-                    return few.isPresent()
-                            ? CompletableFuture.completedFuture((long) few.getAsInt())
+                    return tree.hasFewDescendants(path, COSTLY_NAMES)
+                            ? CompletableFuture.completedFuture((long) view.countDescendants(path))
                             : WorkerPools.costly(
                                     tree.heapBytes(),
-                                    () -> tree.nodes().keySet().stream()
-                                            .filter(other ->
-                                                    other.length() > prefix.length() && other.startsWith(prefix))
+                                    () -> tree.nodes().entrySet().stream()
+                                            .filter(other -> other.getKey().length() > prefix.length()
+                                                    && other.getKey().startsWith(prefix)
+                                                    && view.shows(other.getKey(), other.getValue()))
                                             .count());
                 })
                 .handle((count, failure) -> out -> {
@@ -210,7 +235,7 @@ final class ReadHandler implements WatchTable.Watcher {
 
     private void addWatch(String path, int mode, ByteBuf out) {
         Reason.MARSHALLING_ERROR.unless(mode == 0 || mode == 1);
-        requireKeyPermission(path);
+        credentials.require(path, ZnodeRights::maySee);
         watch(path, mode == 0 ? WatchTable.PERSISTENT : WatchTable.RECURSIVE);
         out.writeInt(0);
     }
@@ -232,7 +257,7 @@ final class ReadHandler implements WatchTable.Watcher {
 
     /**
      * Restores the watches of a reconnected client. A watch fires immediately if it missed a change after the client's
-     * last zxid. Paths that the client may not read are skipped.
+     * last zxid. Paths that the client may not see are skipped.
      */
     private void setWatches(ByteBuf in, boolean hasPersistent) {
         DataTree tree = treeCache.tree();
@@ -258,12 +283,13 @@ final class ReadHandler implements WatchTable.Watcher {
 
     private void restoreWatches(
             ByteBuf in, int kind, int eventIfAbsent, ToIntBiFunction<String, Znode> eventIfPresent) {
+        TreeView view = view();
         for (int left = in.readInt(); left > 0; left--) {
             String path = Jute.readString(in);
-            if (!credentials.canRead(KeyRange.of(TreePaths.key(path)))) {
+            if (!view.rights().maySee(path)) {
                 continue;
             }
-            Znode node = treeCache.tree().find(path);
+            Znode node = view.find(path);
             int missed = node == null ? eventIfAbsent : eventIfPresent.applyAsInt(path, node);
             if (missed == 0) {
                 watch(path, kind);
@@ -273,11 +299,22 @@ final class ReadHandler implements WatchTable.Watcher {
         }
     }
 
-    /** Sends the event only if the client may read the node. */
+    @Override
+    public Runnable countWatch(String path) {
+        return credentials.countWatch(path);
+    }
+
+    @Override
+    public boolean maySee(String watchedPath, String path, Znode node, boolean isDataChange) {
+        TreeView view = view();
+        return (watchedPath.equals(path) ? view.showsByName(path, node) : view.shows(path, node))
+                && (!isDataChange || view.rights().mayRead(path));
+    }
+
+    /** As in ZooKeeper, an event that the ACL hides still ends a one-time watch. */
     @Override
     public void onEvent(int event, String path, Znode node, long zxid) {
-        if (credentials.canRead(KeyRange.of(TreePaths.key(path)))
-                && Acls.allows(node, Acls.READ, credentials.identities())) {
+        if (node.getAclCount() == 0 || Acls.allows(node, Acls.READ, credentials.identities(credentials.rights()))) {
             replies.sendEvent(event, path, zxid);
         }
     }

@@ -2,8 +2,10 @@ package io.fairlead.server.adapter.zookeeper;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.adapter.zookeeper.ServiceNodeCodec.ServiceNode;
 import io.fairlead.server.common.Failures;
@@ -11,7 +13,9 @@ import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Owner;
 import io.fairlead.server.replica.RefusedException;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.FencingToken;
 import io.fairlead.server.service.registry.Instance;
@@ -39,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Synchronizes service instances between the ZooKeeper tree and the registry, in both directions. It compares state
  * instead of following events, so a new leader continues where the previous one stopped. Entries that originate on one
- * side are never overwritten by the other.
+ * side are never overwritten by the other. A node is an instance for as long as its ACL lets everybody read it and its
+ * writer may write the service.
  *
  * <p><b>Threads:</b> called on the adapter's event loop, one round at a time. A round visits all nodes and instances, so
  * it runs on a thread of its own, which owns the state. A node that changes meanwhile causes another round.
@@ -61,6 +66,7 @@ final class RegistryBridge {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private final Replica replica;
     private final TreeCache treeCache;
     private final Registry registry;
     private final ServiceNodeCodec codec;
@@ -71,6 +77,9 @@ final class RegistryBridge {
     private boolean hasStates;
     private volatile boolean hasWorkLeft;
     private volatile long workDueNanos;
+
+    /** The permissions of the nodes' writers, as the last round saw them. */
+    private volatile Map<String, Rights> writers = Map.of();
 
     /** What is known about one version of a znode. The parsed instance is not kept, as it can be many times larger. */
     private static final class NodeState {
@@ -98,16 +107,33 @@ final class RegistryBridge {
         }
     }
 
-    RegistryBridge(TreeCache treeCache, Registry registry, ServiceNodeCodec codec, Executor loop) {
+    RegistryBridge(Replica replica, TreeCache treeCache, Registry registry, ServiceNodeCodec codec, Executor loop) {
+        this.replica = replica;
         this.treeCache = treeCache;
         this.registry = registry;
         this.codec = codec;
         this.loop = loop;
     }
 
-    /** Whether an earlier round has postponed work that is now due. */
+    /** Whether an earlier round has postponed work that is now due, or has used permissions that may have changed. */
     boolean hasWorkDue() {
-        return hasWorkLeft && System.nanoTime() - workDueNanos >= 0;
+        return (hasWorkLeft && System.nanoTime() - workDueNanos >= 0)
+                || writers.entrySet().stream()
+                        .anyMatch(writer -> isOutdated(writer.getValue(), rightsOf(writer.getKey())));
+    }
+
+    /** When an API token expires, the auth revision stays, but the token's permissions no longer have one. */
+    private static boolean isOutdated(Rights used, Rights current) {
+        return used.revision() != current.revision() || used.isRoot() != current.isRoot();
+    }
+
+    /** A node without a writer was stored by an earlier release, or without authentication. */
+    private static Caller ownerOf(String writer) {
+        return writer.isEmpty() ? Caller.SERVER : Owner.ofUser(writer, LOG_NAME);
+    }
+
+    private Rights rightsOf(String writer) {
+        return replica.rights(ownerOf(writer));
     }
 
     private void postponeUntil(long nanos) {
@@ -182,8 +208,9 @@ final class RegistryBridge {
         parseNanosLeft = PARSE_NANOS;
         Map<InstanceKey, NodeState> wanted = new HashMap<>();
         Set<String> unparsed = new HashSet<>();
+        Map<String, Rights> used = new HashMap<>();
         for (NodeState state : nodes) {
-            if (state.node.getOfRegistry()) {
+            if (state.node.getOfRegistry() || !Acls.allows(state.node, Acls.READ, List.of())) {
                 continue;
             }
             if (!state.isParsed && hasParseTime()) {
@@ -192,10 +219,13 @@ final class RegistryBridge {
             }
             if (!state.isParsed) {
                 unparsed.add(state.path);
-            } else if (state.key != null) {
+            } else if (state.key != null
+                    && new ZnodeRights(used.computeIfAbsent(state.node.getWriter(), this::rightsOf), codec)
+                            .mayPublish(state.path, state.key)) {
                 wanted.put(state.key, state);
             }
         }
+        writers = used;
         parseNanosLeft = PARSE_NANOS;
         List<CompletionStage<?>> changes = new ArrayList<>();
         wanted.forEach((key, state) -> {
@@ -251,8 +281,13 @@ final class RegistryBridge {
 
     /** An instance that the registry rejects is retried less and less often, so that it does not hold up the others. */
     private CompletionStage<?> register(NodeState state, FencingToken token, Instance instance) {
+        String writer = state.node.getWriter();
+        // The store does not know that a permission on the znodes of one service counts as one on the service.
+        Caller caller = new ZnodeRights(rightsOf(writer), codec).mayPublishOnlyByPath(state.path, instance.key())
+                ? Caller.SERVER
+                : ownerOf(writer);
         return CompletableFuture.completedFuture(instance)
-                .thenCompose(same -> registry.register(token, same))
+                .thenCompose(same -> registry.register(caller, token, same))
                 .handleAsync(
                         (any, failure) -> {
                             if (failure == null) {
@@ -321,6 +356,8 @@ final class RegistryBridge {
                                 TreeOps.create(
                                         ancestor,
                                         TreePaths.UNWRITTEN.toBuilder()
+                                                .setOfRegistry(ancestor.length()
+                                                        > codec.baseOf(path).length())
                                                 .setContainer(TreePaths.parent(ancestor)
                                                         .equals(codec.servicesPath())))));
                 ByteString data = wanted.data().get();

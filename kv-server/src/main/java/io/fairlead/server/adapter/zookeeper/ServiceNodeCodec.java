@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.adapter.zookeeper.ServiceScope.Level;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.RequestJson;
@@ -23,9 +24,11 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between registry instances and znodes. Curator's service discovery stores JSON at {@code /services/NAME/ID};
@@ -38,6 +41,7 @@ record ServiceNodeCodec(String servicesPath) {
 
     private static final String DUBBO = "/dubbo";
     private static final String PROVIDERS = "providers";
+    private static final Set<String> DUBBO_CATEGORIES = Set.of(PROVIDERS, "consumers", "configurators", "routers");
 
     /** The znode that represents an instance. Its data is built on demand. */
     record ServiceNode(String path, Supplier<ByteString> data) {}
@@ -56,6 +60,47 @@ record ServiceNodeCodec(String servicesPath) {
         return above.equals(servicesPath)
                 || (TreePaths.name(parent).equals(PROVIDERS)
                         && TreePaths.parent(above).equals(DUBBO));
+    }
+
+    /** Returns the part of the registry that a path stands for; null if it has nothing to do with services. */
+    @Nullable
+    ServiceScope scopeOf(String path) {
+        if (path.startsWith(DUBBO + "/")) {
+            try {
+                return dubboScopeOf(path);
+            } catch (IllegalArgumentException e) {
+                return null; // The name is not URL-encoded.
+            }
+        }
+        if (path.startsWith(servicesPath + "/")) {
+            String[] names = path.substring(servicesPath.length() + 1).split("/", 3);
+            return names.length > 2
+                    ? null
+                    : ServiceScope.of(names.length == 1 ? Level.SERVICE : Level.INSTANCE, names[0]);
+        }
+        if ((servicesPath + "/").startsWith(TreePaths.child(path, ""))) {
+            return ServiceScope.ofPrefix(Level.ABOVE, "");
+        }
+        return path.equals(DUBBO) ? ServiceScope.ofPrefix(Level.ABOVE, PROVIDERS + ":") : null;
+    }
+
+    /** Dubbo also keeps its configuration and metadata below {@code /dubbo}. They belong to no service. */
+    private static @Nullable ServiceScope dubboScopeOf(String path) {
+        String[] names = path.substring(DUBBO.length() + 1).split("/", 4);
+        if (names.length > 3 || (names.length > 1 && !DUBBO_CATEGORIES.contains(names[1]))) {
+            return null;
+        }
+        if (names.length == 3 && names[1].equals(PROVIDERS)) {
+            return ServiceScope.of(Level.INSTANCE, dubboService(path));
+        }
+        return ServiceScope.ofPrefix(
+                names.length == 1 ? Level.ABOVE : Level.SERVICE,
+                PROVIDERS + ":" + URLDecoder.decode(names[0], UTF_8) + ":");
+    }
+
+    /** Returns the node that has all services of Dubbo or of Curator below it, given the path of one of them. */
+    String baseOf(String path) {
+        return path.startsWith(DUBBO + "/") ? DUBBO : servicesPath;
     }
 
     /** Converts a node to an instance. The result is empty if the node does not describe one. */
@@ -107,18 +152,35 @@ record ServiceNodeCodec(String servicesPath) {
                 url.getScheme(),
                 "path",
                 url.getPath().replaceFirst("^/", "")));
-        for (String pair : halves[1].split("&", -1)) {
-            String[] parts = pair.split("=", 2);
-            metadata.putIfAbsent(parts[0], parts[parts.length - 1]);
-        }
-        String type = URLDecoder.decode(TreePaths.name(TreePaths.parent(TreePaths.parent(path))), UTF_8);
+        dubboParameters(path).forEach(metadata::putIfAbsent);
         return new InstanceBuilder()
-                .service(String.join(
-                        ":", PROVIDERS, type, metadata.getOrDefault("version", ""), metadata.getOrDefault("group", "")))
+                .service(dubboService(path))
                 .id(url.getScheme() + "@" + url.getAuthority())
                 .host(url.getHost())
                 .port(url.getPort())
                 .metadata(metadata);
+    }
+
+    private static Map<String, String> dubboParameters(String path) {
+        String url = URLDecoder.decode(TreePaths.name(path), UTF_8);
+        Map<String, String> parameters = new HashMap<>();
+        for (String pair : url.substring(url.indexOf('?') + 1).split("&", -1)) {
+            String[] parts = pair.split("=", 2);
+            parameters.putIfAbsent(parts[0], parts[parts.length - 1]);
+        }
+        return parameters;
+    }
+
+    private static String dubboService(String path) {
+        Map<String, String> parameters = dubboParameters(path);
+        String type = URLDecoder.decode(TreePaths.name(TreePaths.parent(TreePaths.parent(path))), UTF_8);
+        return String.join(
+                ":", PROVIDERS, type, parameters.getOrDefault("version", ""), parameters.getOrDefault("group", ""));
+    }
+
+    /** Old Dubbo clients leave an empty version or group out of the name. */
+    private static String withoutEmptyParts(String dubboService) {
+        return (dubboService + ":").replaceAll(":+", ":");
     }
 
     /**
@@ -135,7 +197,11 @@ record ServiceNodeCodec(String servicesPath) {
                 && instance.metadata().containsKey("protocol");
         return Optional.of(isDubbo ? forDubbo(instance) : forCurator(instance))
                 .filter(serviceNode ->
-                        TreePaths.isValid(serviceNode.path) && ZooKeeperLimits.allowsPath(serviceNode.path));
+                        TreePaths.isValid(serviceNode.path) && ZooKeeperLimits.allowsPath(serviceNode.path))
+                // Otherwise metadata could claim the version or group of a service that belongs to another user.
+                .filter(serviceNode -> !isDubbo
+                        || withoutEmptyParts(dubboService(serviceNode.path))
+                                .equalsIgnoreCase(withoutEmptyParts(instance.service())));
     }
 
     private static ServiceNode forDubbo(Instance instance) {

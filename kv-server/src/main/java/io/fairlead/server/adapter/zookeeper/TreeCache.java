@@ -98,6 +98,10 @@ final class TreeCache {
         return tree;
     }
 
+    Executor loop() {
+        return loop;
+    }
+
     /** Returns the store revision that the tree reflects. */
     long zxid() {
         return zxid;

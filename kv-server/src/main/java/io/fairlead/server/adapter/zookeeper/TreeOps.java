@@ -71,9 +71,12 @@ final class TreeOps {
                         : replica.written(
                                 caller,
                                 request.build(),
-                                CompletableFuture.failedFuture(new AuthException(
-                                        replica.user(caller).isEmpty()
-                                                ? KvError.USER_EMPTY
-                                                : KvError.PERMISSION_DENIED))));
+                                CompletableFuture.failedFuture(new AuthException(denial(replica, caller)))));
+    }
+
+    private static KvError denial(Replica replica, Caller caller) {
+        return replica.user(caller).isEmpty()
+                ? KvError.USER_EMPTY
+                : replica.rights(caller).denial();
     }
 }

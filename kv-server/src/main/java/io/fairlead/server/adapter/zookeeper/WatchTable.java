@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The watches registered on this member. They are not persisted: clients re-register them on reconnect. */
@@ -37,11 +38,20 @@ final class WatchTable {
     private final Map<String, Map<Watcher, Integer>> byPath = new HashMap<>();
     private final Map<Watcher, WatchedPaths> byWatcher = new HashMap<>();
 
-    /** The paths are in a tree because a hash table would keep its size after they are removed and released. */
-    private record WatchedPaths(Set<String> paths, MemoryBudget.Account memory) {}
+    /**
+     * Has the action that ends the count of each path. The paths are in a tree because a hash table would keep its size
+     * after they are removed and released.
+     */
+    private record WatchedPaths(Map<String, Runnable> paths, MemoryBudget.Account memory) {}
 
     /** Receives the watch events of one connection. */
     interface Watcher {
+        /** Counts a watched path against the user's limits, or throws. Returns the action that ends the count. */
+        Runnable countWatch(String path);
+
+        /** Whether the user may learn of a change of a node. If not, the change leaves the watches as they are. */
+        boolean maySee(String watchedPath, String path, Znode node, boolean isDataChange);
+
         /**
          * Delivers an event. {@code node} is the affected node, or its last state if deleted. Must not change watches.
          */
@@ -52,14 +62,19 @@ final class WatchTable {
         this.budget = budget;
     }
 
-    /** Adds a watch, or throws a {@code LimitExceededException}. */
+    /** Adds a watch, or throws if it exceeds a limit. */
     void add(Watcher watcher, String path, int kind) {
         WatchedPaths watched = byWatcher.computeIfAbsent(
-                watcher, any -> new WatchedPaths(new TreeSet<>(), budget.open(MemoryBudget.Use.SUBSCRIPTIONS)));
+                watcher, any -> new WatchedPaths(new TreeMap<>(), budget.open(MemoryBudget.Use.SUBSCRIPTIONS)));
         if (!has(watcher, path, ANY)) {
             ZooKeeperLimits.WATCHES.check(watched.paths.size() + 1L);
             watched.memory.reserve(cost(path));
-            watched.paths.add(path);
+            try {
+                watched.paths.put(path, watcher.countWatch(path));
+            } catch (RuntimeException e) {
+                watched.memory.release(cost(path));
+                throw e;
+            }
         }
         byPath.computeIfAbsent(path, any -> new HashMap<>(2)).merge(watcher, kind, (one, other) -> one | other);
     }
@@ -84,7 +99,7 @@ final class WatchTable {
         }
         watchers.remove(watcher);
         WatchedPaths watched = requireNonNull(byWatcher.get(watcher));
-        watched.paths.remove(path);
+        requireNonNull(watched.paths.remove(path)).run();
         watched.memory.release(cost(path));
         if (watchers.isEmpty()) {
             byPath.remove(path);
@@ -95,10 +110,13 @@ final class WatchTable {
         WatchedPaths watched = byWatcher.remove(watcher);
         if (watched != null) {
             watched.memory.close();
-            watched.paths.forEach(path -> byPath.computeIfPresent(path, (same, watchers) -> {
-                watchers.remove(watcher);
-                return watchers.isEmpty() ? null : watchers;
-            }));
+            watched.paths.values().forEach(Runnable::run);
+            watched.paths
+                    .keySet()
+                    .forEach(path -> byPath.computeIfPresent(path, (same, watchers) -> {
+                        watchers.remove(watcher);
+                        return watchers.isEmpty() ? null : watchers;
+                    }));
         }
     }
 
@@ -118,45 +136,54 @@ final class WatchTable {
         }
         if (before != null && after != null && before.getCzxid() == after.getCzxid()) {
             if (before.getMzxid() != after.getMzxid()) {
-                fire(DATA_CHANGED, path, after, zxid, DATA);
+                fire(
+                        DATA_CHANGED,
+                        path,
+                        after,
+                        zxid,
+                        DATA,
+                        (watcher, watched) -> watcher.maySee(watched, path, after, true));
             }
             return;
         }
         String above = TreePaths.parent(path);
         Znode parent = requireNonNullElse(tree.find(above), TreePaths.UNWRITTEN);
         if (before != null) {
-            fire(DELETED, path, before, zxid, DATA | CHILDREN);
-            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN);
+            BiPredicate<Watcher, String> maySee = (watcher, watched) -> watcher.maySee(watched, path, before, false);
+            fire(DELETED, path, before, zxid, DATA | CHILDREN, maySee);
+            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN, maySee);
         }
         if (after != null) {
-            fire(CREATED, path, after, zxid, DATA);
-            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN);
+            BiPredicate<Watcher, String> maySee = (watcher, watched) -> watcher.maySee(watched, path, after, false);
+            fire(CREATED, path, after, zxid, DATA, maySee);
+            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN, maySee);
         }
     }
 
     /** Notifies each connection once, however many of its watches match. */
-    private void fire(int event, String path, Znode node, long zxid, int oneShotKinds) {
+    private void fire(
+            int event, String path, Znode node, long zxid, int oneShotKinds, BiPredicate<Watcher, String> maySee) {
         Set<Watcher> matched = new HashSet<>();
-        collect(path, oneShotKinds | PERSISTENT, matched);
+        collect(path, oneShotKinds | PERSISTENT, maySee, matched);
         matched.forEach(watcher -> remove(watcher, path, oneShotKinds));
         if (event != CHILDREN_CHANGED) {
-            collect(path, RECURSIVE, matched);
+            collect(path, RECURSIVE, maySee, matched);
             // A key that was written through the etcd API can be far deeper than any recursive watch.
             int end = path.indexOf('/', 1);
             for (int depth = 0;
                     end > 0 && end <= ZooKeeperLimits.PATH_LENGTH.max() && depth < ZooKeeperLimits.PATH_DEPTH.max();
                     depth++) {
-                collect(path.substring(0, end), RECURSIVE, matched);
+                collect(path.substring(0, end), RECURSIVE, maySee, matched);
                 end = path.indexOf('/', end + 1);
             }
-            collect("/", RECURSIVE, matched);
+            collect("/", RECURSIVE, maySee, matched);
         }
         matched.forEach(watcher -> watcher.onEvent(event, path, node, zxid));
     }
 
-    private void collect(String path, int kinds, Set<Watcher> matched) {
+    private void collect(String path, int kinds, BiPredicate<Watcher, String> maySee, Set<Watcher> matched) {
         byPath.getOrDefault(path, Map.of()).forEach((watcher, watchedKinds) -> {
-            if ((watchedKinds & kinds) != 0) {
+            if ((watchedKinds & kinds) != 0 && maySee.test(watcher, path)) {
                 matched.add(watcher);
             }
         });

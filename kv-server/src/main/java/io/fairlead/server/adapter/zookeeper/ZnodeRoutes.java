@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.zookeeper;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TreeOpResult;
@@ -44,9 +43,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** HTTP routes for znodes, with the paths and parameters of ZooKeeper's REST gateway. <b>Threads:</b> any. */
-record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
+record ZnodeRoutes(Replica replica, TreeCache treeCache, ServiceNodeCodec services, Executor loop) {
     void addTo(WebRoutes routes) {
         String nodes = "/znodes/v1/{path*}";
         routes.add("GET", nodes, withPath(this::get))
@@ -82,24 +82,31 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
                 status, path + ": " + reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
     }
 
+    private ZnodeRights rights(Caller caller) {
+        return new ZnodeRights(replica.rights(caller), services);
+    }
+
     private List<ZnodeAcl> identities(Caller caller) {
-        return List.of(
-                Acls.identity("ip", caller.address().replaceFirst(":\\d+$", "")),
-                Acls.identity("user", replica.user(caller)));
+        return Stream.concat(
+                        Stream.of(Acls.identity("ip", caller.address().replaceFirst(":\\d+$", ""))),
+                        rights(caller).identity())
+                .toList();
     }
 
     private CompletionStage<WebResponse> get(WebRequest request, String path) {
+        boolean listsChildren = "children".equals(request.query().get("view"));
         return treeCache
-                .sync(request.caller(), Need.reading(KeyRange.of(TreePaths.key(path))))
-                .thenComposeAsync(any -> read(request, path), loop);
+                .sync(
+                        request.caller(),
+                        ZnodeRights.need(services, path, listsChildren ? ZnodeRights::maySee : ZnodeRights::mayRead))
+                .thenComposeAsync(any -> read(request, path, listsChildren), loop);
     }
 
-    private CompletionStage<WebResponse> read(WebRequest request, String path) {
-        DataTree tree = treeCache.loadedTree();
-        Znode node = tree.get(path);
-        Reason.NO_AUTH.unless(Acls.allows(node, Acls.READ, identities(request.caller())));
+    private CompletionStage<WebResponse> read(WebRequest request, String path, boolean listsChildren) {
+        TreeView tree = new TreeView(treeCache.loadedTree(), rights(request.caller()));
+        Znode node = TreeView.require(tree.find(path), Acls.READ, identities(request.caller()));
         ObjectNode json = Json.MAPPER.createObjectNode().put("path", path);
-        if ("children".equals(request.query().get("view"))) {
+        if (listsChildren) {
             String[] names = tree.childNames(path).toArray(String[]::new);
             return render(8L * names.length, () -> {
                 Arrays.sort(names);
@@ -218,7 +225,7 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, Executor loop) {
     private CompletionStage<TreeWriteResult> execute(WebRequest request, TreeWrite.Builder write) {
         TreeRequest.Builder command = TreeRequest.newBuilder()
                 .addAllIdentities(identities(request.caller()))
-                .addWrites(write);
+                .addWrites(rights(request.caller()).annotate(write.build(), replica.featureLevel()));
         return TreeOps.writeIfAllowed(replica, treeCache, request.caller(), command)
                 .thenApply(results -> results.get(0));
     }

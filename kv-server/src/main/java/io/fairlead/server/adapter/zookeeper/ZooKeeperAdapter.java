@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.zookeeper;
 
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.FloodGate;
@@ -32,6 +33,9 @@ public final class ZooKeeperAdapter {
     private static final int TICK_MILLIS = 200;
     private static final int TICKS_PER_SWEEP = 5;
 
+    /** The time that one tick may spend on checking sessions after a change of permissions. */
+    private static final long OWNER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final Set<ZooKeeperConnection> connections = new LinkedHashSet<>();
     private final ExpiredNodeReaper reaper = new ExpiredNodeReaper(System::nanoTime, System::currentTimeMillis);
     private final ConnectionContext shared;
@@ -59,19 +63,22 @@ public final class ZooKeeperAdapter {
         };
         TreeCache treeCache = new TreeCache(replica, loop, new TreeObserver(), this::onTreeUnloaded);
         this.authenticator = authenticator;
+        services = new ServiceNodeCodec(rules.servicesPath());
+        replica.checkDirectWrites(TreePaths.ROOT, new DirectZnodeWrites(services));
+        SessionOwners owners = new SessionOwners(replica, treeCache, services);
         shared = new ConnectionContext(
                 replica,
                 loop,
                 treeCache,
-                new SessionTracker(replica, treeCache),
+                new SessionTracker(replica, treeCache, owners),
+                owners,
                 new WatchTable(replica.memory()),
                 new TurnQueue(eventLoop),
                 new FloodGate.Lane(),
                 new ZooKeeperStats(),
                 new HashMap<>());
         fourLetterWords = new FourLetterWords(shared, connections, rules.port());
-        services = new ServiceNodeCodec(rules.servicesPath());
-        bridge = new RegistryBridge(treeCache, registry, services, loop);
+        bridge = new RegistryBridge(replica, treeCache, registry, services, loop);
         registry.addListener(any -> haveServicesChanged = true);
         var unused =
                 eventLoop.scheduleWithFixedDelay(() -> loop.execute(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -79,7 +86,7 @@ public final class ZooKeeperAdapter {
 
     /** Serves the tree over HTTP as well. */
     public void addTo(WebRoutes routes) {
-        new ZnodeRoutes(shared.replica(), shared.treeCache(), shared.loop()).addTo(routes);
+        new ZnodeRoutes(shared.replica(), shared.treeCache(), services, shared.loop()).addTo(routes);
     }
 
     /** Serves a new connection. {@code commonName} supplies the user from the client certificate, once presented. */
@@ -87,7 +94,7 @@ public final class ZooKeeperAdapter {
         ZooKeeperConnection connection = new ZooKeeperConnection(
                 shared,
                 channel,
-                new ConnectionCredentials(shared.replica(), authenticator, channel, commonName),
+                new ConnectionCredentials(shared.owners(), authenticator, channel, commonName),
                 fourLetterWords);
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
@@ -103,6 +110,7 @@ public final class ZooKeeperAdapter {
     private void tick() {
         shared.treeCache().tick();
         List.copyOf(connections).forEach(ZooKeeperConnection::tick);
+        checkSessionOwners();
         long term = shared.replica().leaderTerm();
         List<TreeOp> expired = ++ticks % TICKS_PER_SWEEP == 0
                 ? reaper.collectDeletions(shared.treeCache().tree())
@@ -112,6 +120,16 @@ public final class ZooKeeperAdapter {
             bridge.forget();
         } else if (!isLeaderTaskRunning) {
             runLeaderTasks(term, expired);
+        }
+    }
+
+    private void checkSessionOwners() {
+        long authRevision = shared.owners().authRevision();
+        long start = System.nanoTime();
+        for (ZooKeeperConnection connection : List.copyOf(connections)) {
+            if (connection.onAuthRevision(authRevision) && System.nanoTime() - start > OWNER_CHECK_NANOS) {
+                return;
+            }
         }
     }
 

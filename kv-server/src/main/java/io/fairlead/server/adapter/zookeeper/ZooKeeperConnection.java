@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TreeWrite;
 import io.fairlead.kv.proto.TreeWriteResult;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
@@ -80,6 +81,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     private boolean isProcessing;
     private boolean isClosingSession;
 
+    /** The auth revision at which the session's ephemeral nodes were last checked; negative if they need a check. */
+    private long checkedAuthRevision = -1;
+
+    private long lastSeenAsUser = openedAt;
+
     ZooKeeperConnection(
             ConnectionContext shared,
             Channel channel,
@@ -150,9 +156,59 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         shared.watches().removeAll(reads);
         if (shared.sessionListeners().remove(TreePaths.session(session.id()), evict)
                 && liveness != null
-                && liveness.needsRenewal()) {
+                && liveness.needsRenewal()
+                && checkOwners()) {
             var unused = shared.sessions().renew(session.id());
         }
+        shared.sessions().disconnected(session);
+    }
+
+    /** Ends the session if a change of users or roles requires it. Returns whether there was anything to check. */
+    boolean onAuthRevision(long authRevision) {
+        if (authRevision == checkedAuthRevision || liveness == null || isClosingSession) {
+            return false;
+        }
+        credentials.refreshToken();
+        if (checkOwners()) {
+            processQueue();
+        }
+        return true;
+    }
+
+    /** Returns whether the session may continue, and ends it if not. */
+    private boolean checkOwners() {
+        long authRevision = shared.owners().authRevision();
+        boolean hasChanged = authRevision != checkedAuthRevision;
+        checkedAuthRevision = authRevision;
+        if (hasChanged) {
+            credentials.updateLogin();
+        }
+        long now = System.nanoTime();
+        if (credentials.isUser()) {
+            lastSeenAsUser = now;
+        }
+        if (hasPassed(ZooKeeperLimits.LOGIN_TIME, now - lastSeenAsUser)) {
+            RefusalLog.exceeded(ZooKeeperLimits.LOGIN_TIME, credentials.address());
+        } else if (shared.owners().mayContinue(session, hasChanged)) {
+            return true;
+        }
+        // The client reconnects, and is then told that its session has expired.
+        isClosingSession = true;
+        shared.sessionListeners().remove(TreePaths.session(session.id()), evict);
+        var unused = shared.sessions().close(session.id());
+        close();
+        return false;
+    }
+
+    /** Returns the client's login if the session does not have it as an owner yet. */
+    private @Nullable Login newOwner() {
+        Login login = credentials.login();
+        return login == null
+                        || liveness == null
+                        || isClosingSession
+                        || session.owners().contains(login)
+                ? null
+                : login;
     }
 
     void tick() {
@@ -175,7 +231,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
             closeBecauseOf(ZooKeeperLimits.REQUEST_TIME);
         } else if (currentLiveness != null && currentLiveness.isRenewalOverdue(now)) {
             close();
-        } else if (currentLiveness != null && currentLiveness.tryStartRenewal(now)) {
+        } else if (currentLiveness != null
+                && currentLiveness.tryStartRenewal(now)
+                && (isClosingSession || checkOwners())) {
             credentials.refreshToken();
             var unused = shared.sessions()
                     .renew(session.id())
@@ -240,8 +298,16 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         while (canProceed()) {
             Runnable reply = pendingReply;
             pendingReply = null;
+            Login owner = newOwner();
             if (reply != null) {
                 reply.run();
+            } else if (owner != null) {
+                await(shared.sessions().addOwner(session, owner), owned -> {
+                    session = owned;
+                    checkedAuthRevision = -1;
+                });
+            } else if (queued.isEmpty()) {
+                return; // The login has changed meanwhile.
             } else if (liveness == null) {
                 ByteBuf request = queued.first();
                 queued.removeFirst();
@@ -260,7 +326,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean canProceed() {
-        if (isWaiting || (pendingReply == null && queued.isEmpty()) || !channel.isOpen() || !channel.isWritable()) {
+        if (isWaiting
+                || (pendingReply == null && queued.isEmpty() && newOwner() == null)
+                || !channel.isOpen()
+                || !channel.isWritable()) {
             return false;
         }
         if (liveness != null && !isClosingSession && !liveness.canRespond(System.nanoTime())) {
@@ -318,7 +387,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
             close();
             return;
         }
-        await(id == 0 ? shared.sessions().create(timeout) : shared.sessions().resume(id, password), granted -> {
+        CompletionStage<Session> attached =
+                id == 0 ? shared.sessions().create(timeout) : shared.sessions().resume(id, password);
+        await(attached.thenApplyAsync(this::adopt, shared.loop()), granted -> {
             boolean isAlive = granted.id() != 0;
             if (isAlive
                     && (lastZxidSeen > shared.treeCache().zxid()
@@ -336,10 +407,19 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 close();
                 return;
             }
-            session = granted;
+            credentials.updateLogin();
             liveness = new SessionLiveness(granted.timeoutMillis(), requestedAt);
             shared.sessionListeners().put(TreePaths.session(granted.id()), evict);
         });
+    }
+
+    /** The client may have left before its session was ready. */
+    private Session adopt(Session granted) {
+        session = granted;
+        if (!channel.isOpen()) {
+            shared.sessions().disconnected(granted);
+        }
+        return granted;
     }
 
     private static boolean isWrite(ByteBuf frame) {
@@ -403,11 +483,12 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
      */
     private void writeBatch() {
         boolean isFull = !shared.replica().alarms().isEmpty();
+        ZnodeRights rights = credentials.rights();
         List<WriteRequest> batch = new ArrayList<>();
         TreeRequest.Builder request = TreeRequest.newBuilder()
                 .setSession(session.id())
                 .setAttachment(session.attachRevision())
-                .addAllIdentities(credentials.identities());
+                .addAllIdentities(credentials.identities(rights));
         int bytes = 0;
         for (ByteBuf frame : queued) {
             if (bytes >= BATCH_BYTES || batch.size() == BATCH_WRITES || !isWrite(frame)) {
@@ -426,15 +507,18 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 });
                 return;
             }
-            boolean isAllowed = credentials.canWrite(write.treeWrite());
+            TreeWrite annotated =
+                    rights.annotate(write.treeWrite(), shared.replica().featureLevel());
+            boolean isAllowed = credentials.canWrite(annotated);
             if (!batch.isEmpty() && (!isAllowed || (isFull && needsSpace(write) != needsSpace(batch.get(0))))) {
                 break;
             }
             bytes += isAllowed ? frame.readableBytes() : BATCH_BYTES;
             batch.add(write);
-            request.addWrites(write.treeWrite());
+            request.addWrites(annotated);
         }
         long before = shared.treeCache().zxid();
+        long checkedBefore = checkedAuthRevision;
         await(
                 TreeOps.writeIfAllowed(
                                 shared.replica(),
@@ -450,6 +534,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                                                 .code())
                                         .build())),
                 results -> {
+                    if (checkedAuthRevision != checkedBefore) {
+                        checkedAuthRevision = -1; // That check may have missed the nodes of this batch.
+                    }
                     for (int i = 0;
                             i < results.size() && !queued.isEmpty();
                             i++) { // The rest go into the next command.

@@ -21,6 +21,20 @@ final class ZooKeeperLimits {
             GROUP.number("zookeeper_handshake_seconds", "Time to open a session", 10, "s", CLOSED);
     static final Limit REQUEST_TIME =
             GROUP.number("zookeeper_request_seconds", "Time to send one request", 30, "s", CLOSED);
+    static final Limit LOGIN_TIME = GROUP.number(
+            "zookeeper_login_seconds",
+            "Time without a user or an anonymous role, when authentication is enabled",
+            60,
+            "s",
+            "The session ends.");
+    static final Limit ABANDONED_SESSIONS = GROUP.number(
+            "zookeeper_abandoned_sessions",
+            "Number of disconnected sessions of a member without a user or ephemeral znodes, when authentication is enabled",
+            10_000,
+            "",
+            "The oldest session ends.");
+    static final Limit SESSION_OWNERS =
+            GROUP.number("zookeeper_session_owners", "Number of users and API tokens of a session", 32, "", CLOSED);
     static final Limit SESSION_TIMEOUT = GROUP.number(
             "zookeeper_session_timeout_milliseconds",
             "Session timeout",

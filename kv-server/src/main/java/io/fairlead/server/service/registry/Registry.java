@@ -107,15 +107,21 @@ public final class Registry {
 
     /** Registers an instance on the leader's own decision. Returns null if the token is stale. */
     public CompletionStage<@Nullable RegisteredInstance> register(FencingToken fencingToken, Instance instance) {
+        return register(Caller.SERVER, fencingToken, instance);
+    }
+
+    /** As above, on behalf of the instance's owner. */
+    public CompletionStage<@Nullable RegisteredInstance> register(
+            Caller owner, FencingToken fencingToken, Instance instance) {
         return writeAndAwait(
-                Caller.SERVER,
+                owner,
                 instance.key(),
                 () -> writer.put(
-                        Caller.SERVER,
+                        owner,
                         instance.key(),
                         Kind.REGISTRATION,
                         fencingToken,
-                        stored -> mergeRegistration(Caller.SERVER, stored, instance)));
+                        stored -> mergeRegistration(owner, stored, instance)));
     }
 
     /** Checks that all of these registrations and removals would be accepted. */

@@ -65,8 +65,8 @@ class DataTreeTest {
     void counting_descendants_stops_at_its_bound() {
         List.of("/a", "/a/b", "/a/b/c", "/a/d").forEach(path -> put(path, 0));
 
-        assertThat(tree.countDescendants("/a", 3)).hasValue(3);
-        assertThat(tree.countDescendants("/a", 2)).isEmpty();
+        assertThat(tree.hasFewDescendants("/a", 3)).isTrue();
+        assertThat(tree.hasFewDescendants("/a", 2)).isFalse();
     }
 
     @Test

@@ -220,7 +220,7 @@ class ZooKeeperAdapterTest {
 
             assertThat(List.of(events.take(), events.take(), events.take()))
                     .containsExactly("/app 0", "/other -102", "/app/a 0");
-            assertThatThrownBy(() -> zk.getChildren("/", false)).isInstanceOf(KeeperException.NoAuthException.class);
+            assertThat(zk.getChildren("/", false)).containsExactly("app");
             assertThat(AdapterSupport.http(member)
                             .send(
                                     "GET",

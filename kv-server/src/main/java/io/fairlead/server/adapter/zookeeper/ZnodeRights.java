@@ -1,0 +1,172 @@
+package io.fairlead.server.adapter.zookeeper;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.TreeWrite;
+import io.fairlead.kv.proto.ZnodeAcl;
+import io.fairlead.kv.tree.Acls;
+import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.kv.tree.TreeWrites;
+import io.fairlead.server.adapter.zookeeper.ServiceScope.Level;
+import io.fairlead.server.service.registry.InstanceKey;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What a user's roles allow on paths, through permissions on znodes and on services. The tree plays no part, so a
+ * refusal never reveals whether a node exists. ACLs are checked separately.
+ *
+ * <p><b>Threads:</b> any.
+ */
+record ZnodeRights(Rights rights, ServiceNodeCodec services) {
+    /** Curator reads this node whenever it connects. */
+    private static final String CONFIG = "/zookeeper/config";
+
+    /** The requirement for a read, which is audited with the node's key. */
+    static Need need(ServiceNodeCodec services, String path, BiPredicate<ZnodeRights, String> permission) {
+        return new Need.OnRange(
+                keyOf(path), (rights, attached) -> permission.test(new ZnodeRights(rights, services), path));
+    }
+
+    static KeyRange keyOf(String path) {
+        return KeyRange.of(TreePaths.key(path));
+    }
+
+    private boolean isUser() {
+        return !rights.user().isEmpty();
+    }
+
+    /** Whether the user may read a node's data. */
+    boolean mayRead(String path) {
+        if (rights.mayRead(keyOf(path)) || (path.equals(CONFIG) && isUser())) {
+            return true;
+        }
+        ServiceScope scope = services.scopeOf(path);
+        return scope != null && scope.level() != Level.ABOVE && rights.mayRead(scope.keys());
+    }
+
+    /** Whether the user may know that a node exists: it is readable, or the ancestor of a readable path. */
+    boolean maySee(String path) {
+        return mayRead(path)
+                || rights.mayReadAny(TreePaths.below(path))
+                || leadsToService(path)
+                || (path.equals("/") && isUser() && !rights.isAnonymous());
+    }
+
+    /** Spring Cloud caches the tree from the base of the services on, which begins with reading that node. */
+    boolean mayReadIfEmpty(String path) {
+        return mayRead(path) || (path.equals(services.servicesPath()) && leadsToService(path));
+    }
+
+    private boolean leadsToService(String path) {
+        ServiceScope scope = services.scopeOf(path);
+        return scope != null && scope.level() != Level.INSTANCE && rights.mayReadAny(scope.keys());
+    }
+
+    /** Whether nothing below a node is hidden from the user. */
+    boolean mayReadAllBelow(String path) {
+        if (rights.isRoot()) {
+            return true;
+        }
+        ServiceScope scope = services.scopeOf(path);
+        return rights.mayRead(TreePaths.below(path)) && (scope == null || rights.mayRead(scope.keys()));
+    }
+
+    /** Whether the user may see a node that the server has made from the registry. */
+    boolean maySeeRegistryAt(String path) {
+        ServiceScope scope = rights.isRoot() ? null : services.scopeOf(path);
+        if (scope == null) {
+            return true;
+        }
+        boolean isInstance = scope.level() == Level.INSTANCE;
+        String parent = isInstance ? TreePaths.parent(path) : path;
+        return (isInstance ? rights.mayRead(scope.keys()) : rights.mayReadAny(scope.keys()))
+                || namesService(parent, rights::mayRead)
+                || namesService(parent, rights::mayWrite);
+    }
+
+    /**
+     * Whether a permission on znodes covers the node of a service, but not all services. It then counts as a permission
+     * on that service.
+     */
+    private boolean namesService(String servicePath, Predicate<KeyRange> permission) {
+        return permission.test(TreePaths.below(servicePath))
+                && !permission.test(TreePaths.below(services.baseOf(servicePath)));
+    }
+
+    private boolean mayRegister(InstanceKey instance) {
+        KeyRange key = KeyRange.of(instance.storeKeyBytes());
+        return rights.mayRead(key) && rights.mayWrite(key);
+    }
+
+    /** Whether a node that the user has written may become an instance. */
+    boolean mayPublish(String path, InstanceKey instance) {
+        return rights.isRoot() || mayRegister(instance) || namesService(TreePaths.parent(path), rights::mayWrite);
+    }
+
+    boolean mayPublishOnlyByPath(String path, InstanceKey instance) {
+        return !mayRegister(instance) && mayPublish(path, instance);
+    }
+
+    /**
+     * Whether the user only discovers the services at a path. Curator creates a service's node before it watches it,
+     * which such a user cannot do.
+     */
+    boolean onlyDiscovers(String path) {
+        ServiceScope scope = rights.mayRead(keyOf(path)) ? null : services.scopeOf(path);
+        return scope != null
+                && leadsToService(path)
+                && TreePaths.isValid(path)
+                && !rights.mayWriteAny(scope.keys())
+                && !rights.mayWriteAny(TreePaths.below(path));
+    }
+
+    boolean mayWrite(String path) {
+        if (rights.mayWrite(keyOf(path))) {
+            return true;
+        }
+        ServiceScope scope = services.scopeOf(path);
+        return scope != null
+                && scope.level() != Level.ABOVE
+                && rights.mayRead(scope.keys())
+                && rights.mayWrite(scope.keys());
+    }
+
+    /** Adds what the store needs to know to authorize a write by more than the keys of its nodes. */
+    TreeWrite annotate(TreeWrite write, int featureLevel) {
+        if (rights.isRoot() || featureLevel < FeatureLevel.RESOURCE_GRANTS) {
+            return write;
+        }
+        TreeWrite.Builder annotated = TreeWrite.newBuilder();
+        write.getOpsList().forEach(op -> annotated.addOps(annotate(op)));
+        return annotated.build();
+    }
+
+    private TreeOp.Builder annotate(TreeOp op) {
+        String path = op.getPath();
+        TreeOp.Builder annotated = op.toBuilder().setMayBeAncestor(TreeWrites.createsPlainNode(op));
+        // The number of a sequential node could complete the name of another service.
+        ServiceScope scope = services.scopeOf(op.getSequential() ? TreePaths.parent(path) : path);
+        if (scope == null || (op.getSequential() && !services.isInstancePath(path))) {
+            return annotated;
+        }
+        ByteString prefix = ByteString.copyFrom(scope.keys().from());
+        if (scope.level() != Level.ABOVE) {
+            annotated.setServicePrefix(prefix);
+        }
+        if (scope.level() != Level.INSTANCE && annotated.getMayBeAncestor()) {
+            annotated.setServicesBelow(prefix);
+        }
+        return annotated.setHidesRegistry(scope.level() == Level.INSTANCE && !maySeeRegistryAt(path));
+    }
+
+    /** The identity of a user in ACLs. Anonymous callers have none: an {@code auth} entry would admit all of them. */
+    Stream<ZnodeAcl> identity() {
+        return isUser() && !rights.isAnonymous() ? Stream.of(Acls.identity("user", rights.user())) : Stream.empty();
+    }
+}

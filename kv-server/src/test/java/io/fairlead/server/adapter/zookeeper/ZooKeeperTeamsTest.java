@@ -1,0 +1,437 @@
+package io.fairlead.server.adapter.zookeeper;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.Teams;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.EmbeddedMember;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryForever;
+import org.apache.curator.x.discovery.ServiceCache;
+import org.apache.curator.x.discovery.ServiceDiscovery;
+import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
+import org.apache.curator.x.discovery.ServiceInstance;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Two teams with one grant each, a read-only user and anonymous callers share the tree through Curator. */
+@Tag("extended")
+@Timeout(120)
+class ZooKeeperTeamsTest {
+    private static final byte[] INSTANCE = "{\"address\":\"192.0.2.9\",\"port\":80}".getBytes(UTF_8);
+    private static EmbeddedKv kv;
+    private static EmbeddedMember member;
+    private static HttpTester http;
+    private static Teams teams;
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    @BeforeAll
+    static void start() {
+        kv = EmbeddedKv.start();
+        member = kv.members().get(0);
+        http = AdapterSupport.http(member);
+        http.send("POST", "/znodes/v1/services/old/1", new String(INSTANCE, UTF_8));
+        teams = Teams.enable(http)
+                .user("a", "write znode /apps/a")
+                .user("b", "write znode /apps/b")
+                .user("orders", "write service a-*")
+                .user("reader", "read service *")
+                .user("broad", "write znode /services")
+                .role("guests", "write znode /open")
+                .anonymous("zookeeper", "guests");
+    }
+
+    @AfterAll
+    static void stop() {
+        kv.close();
+    }
+
+    @AfterEach
+    void closeClients() {
+        // Closing a ZooKeeper client takes 100 ms.
+        List<Thread> closing = new ArrayList<>();
+        for (AutoCloseable client : opened) {
+            closing.add(new Thread(new FutureTask<>(() -> {
+                client.close();
+                return true;
+            })));
+        }
+        closing.forEach(Thread::start);
+        eventually(() -> assertThat(closing).noneMatch(Thread::isAlive));
+    }
+
+    private CuratorFramework curator(String credentials, String namespace) throws InterruptedException {
+        CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
+                .connectString(member.zooKeeper())
+                .namespace(namespace.isEmpty() ? null : namespace)
+                .retryPolicy(new RetryForever(100));
+        if (!credentials.isEmpty()) {
+            builder.authorization("digest", credentials.getBytes(UTF_8));
+        }
+        CuratorFramework client = builder.build();
+        opened.add(client);
+        client.getUnhandledErrorListenable().addListener((message, cause) -> events.add("error " + cause));
+        client.start();
+        client.blockUntilConnected();
+        return client;
+    }
+
+    private ZooKeeper plain(String credentials) throws IOException {
+        ZooKeeper zk = new ZooKeeper(member.zooKeeper(), 40_000, event -> {
+            if (event.getPath() != null) {
+                events.add(event.getType() + " " + event.getPath());
+            }
+        });
+        opened.add(zk);
+        if (!credentials.isEmpty()) {
+            zk.addAuthInfo("digest", credentials.getBytes(UTF_8));
+        }
+        return zk;
+    }
+
+    private static void create(ZooKeeper zk, String path, CreateMode mode) throws Exception {
+        zk.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, mode);
+    }
+
+    private static void assertDenied(ThrowingCallable call) {
+        assertThatThrownBy(call).isInstanceOf(KeeperException.NoAuthException.class);
+    }
+
+    private static ServiceDiscovery<Object> discovery(CuratorFramework client) throws Exception {
+        ServiceDiscovery<Object> discovery = ServiceDiscoveryBuilder.builder(Object.class)
+                .client(client)
+                .basePath("/services")
+                .build();
+        discovery.start();
+        return discovery;
+    }
+
+    private static List<String> ids(String service) {
+        return http.send("GET", "/registry/v1/services/" + service, "", teams.root())
+                .json()
+                .findValuesAsText("id");
+    }
+
+    private static void register(String service, String id) {
+        teams.call(
+                "PUT",
+                "/registry/v1/services/" + service + "/instances/" + id,
+                "{\"ttlSeconds\":0,\"host\":\"192.0.2.2\",\"port\":80}");
+    }
+
+    private static int put(String key, ByteString value, String... headers) {
+        Base64.Encoder base64 = Base64.getEncoder();
+        String body = "{\"key\":\"%s\",\"value\":\"%s\"}"
+                .formatted(base64.encodeToString(key.getBytes(UTF_8)), base64.encodeToString(value.toByteArray()));
+        return http.send("POST", "/v3/kv/put", body, headers).status();
+    }
+
+    /** Resumes a session on a new connection, without credentials. Returns whether the session is still there. */
+    private static boolean resume(long id, byte[] password) throws IOException {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(),
+                URI.create("//" + member.zooKeeper()).getPort())) {
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            out.writeInt(28 + password.length);
+            out.write(new byte[12]);
+            out.writeInt(40_000);
+            out.writeLong(id);
+            out.writeInt(password.length);
+            out.write(password);
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            in.readFully(new byte[12]);
+            return in.readLong() == id;
+        }
+    }
+
+    @Test
+    void one_znode_grant_is_enough_for_the_recipes() throws Exception {
+        teams.user("deep", "write znode /org/unit/deep");
+        CuratorFramework client = curator("any:" + teams.token("deep", "deep"), "org/unit/deep");
+        try (CuratorCache cache = CuratorCache.build(client, "/settings");
+                LeaderLatch latch = new LeaderLatch(client, "/latch")) {
+            cache.start();
+            client.create().creatingParentsIfNeeded().forPath("/settings/limit", new byte[] {1});
+            InterProcessMutex lock = new InterProcessMutex(client, "/locks/one");
+            assertThat(lock.acquire(30, TimeUnit.SECONDS)).isTrue();
+            lock.release();
+            latch.start();
+            latch.await();
+            eventually(() -> assertThat(cache.get("/settings/limit")).isPresent());
+        }
+        assertThat(client.getZookeeperClient().getZooKeeper().getConfig(false, null))
+                .isEmpty();
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void an_ancestor_cannot_be_used_to_store_data_or_to_lock_others_out() throws Exception {
+        teams.user("first", "write znode /shared/first");
+        ZooKeeper zk = plain("first:first");
+        assertDenied(() -> zk.create("/shared", new byte[1], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+        assertDenied(() -> zk.create("/shared", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT));
+        assertDenied(() -> create(zk, "/shared", CreateMode.EPHEMERAL));
+        assertDenied(() -> create(zk, "/shared", CreateMode.PERSISTENT_SEQUENTIAL));
+        assertDenied(() -> create(zk, "/elsewhere", CreateMode.PERSISTENT));
+        create(zk, "/shared", CreateMode.PERSISTENT);
+        assertDenied(() -> zk.setACL("/shared", Ids.CREATOR_ALL_ACL, -1));
+        assertDenied(() -> zk.delete("/shared", -1));
+    }
+
+    @Test
+    void a_team_sees_only_its_own_nodes() throws Exception {
+        assertThat(http.send("POST", "/znodes/v1/apps/b/db", "secret", Teams.as("b"))
+                        .status())
+                .isEqualTo(201);
+        teams.call("PUT", "/znodes/v1/apps", "secret");
+        ZooKeeper a = plain("a:a");
+        ZooKeeper b = plain("b:b");
+        assertThat(a.getChildren("/apps", true)).isEmpty();
+        a.addWatch("/", AddWatchMode.PERSISTENT_RECURSIVE);
+        b.delete("/apps/b/db", -1);
+        b.delete("/apps/b", -1);
+        create(b, "/apps/b", CreateMode.PERSISTENT);
+        teams.call("PUT", "/znodes/v1/apps", "another secret");
+        create(a, "/apps/a", CreateMode.PERSISTENT);
+
+        assertThat(List.of(events.take(), events.take()))
+                .containsExactly("NodeCreated /apps/a", "NodeChildrenChanged /apps");
+        assertThat(a.getChildren("/", false)).containsExactly("apps");
+        assertThat(a.getAllChildrenNumber("/")).isEqualTo(2);
+        assertThat(a.exists("/apps", false).getNumChildren()).isEqualTo(1);
+        assertThat(a.exists("/apps", false).getDataLength()).isZero();
+        assertDenied(() -> a.getData("/apps", false, null));
+        for (String path : List.of("/apps/b", "/apps/missing")) {
+            assertDenied(() -> a.exists(path, false));
+            assertDenied(() -> a.getChildren(path, false));
+            assertDenied(() -> create(a, path, CreateMode.PERSISTENT));
+            assertDenied(() -> a.multi(List.of(Op.check("/apps/a", -1), Op.check(path, -1))));
+            assertThat(http.send("GET", "/znodes/v1" + path, "", Teams.as("a")).status())
+                    .isEqualTo(403);
+        }
+        assertThat(http.send("GET", "/znodes/v1/apps?view=children", "", Teams.as("a"))
+                        .body())
+                .contains("[\"a\"]");
+        assertThat(http.send("GET", "/znodes/v1/apps", "", Teams.as("a")).status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void one_service_grant_is_enough_for_discovery() throws Exception {
+        ServiceDiscovery<Object> everybody = discovery(curator("reader:reader", ""));
+        CuratorFramework client = curator("orders:orders", "");
+        ServiceDiscovery<Object> team = discovery(client);
+        try (ServiceCache<Object> cache =
+                        everybody.serviceCacheBuilder().name("a-orders").build();
+                CuratorCache all = CuratorCache.build(client, "/services")) {
+            cache.start();
+            all.start();
+            register("b-billing", "b1");
+            team.registerService(ServiceInstance.builder()
+                    .name("a-orders")
+                    .id("curator")
+                    .address("192.0.2.1")
+                    .port(80)
+                    .build());
+            register("a-orders", "rest");
+
+            eventually(() -> assertThat(cache.getInstances())
+                    .extracting(ServiceInstance::getId)
+                    .containsExactlyInAnyOrder("curator", "rest"));
+            eventually(() -> assertThat(ids("a-orders")).containsExactlyInAnyOrder("curator", "rest"));
+            eventually(() -> assertThat(all.get("/services/a-orders/rest")).isPresent());
+        }
+        assertThat(everybody.queryForNames()).contains("a-orders", "b-billing");
+        assertThat(team.queryForNames()).containsExactly("a-orders");
+        assertDenied(() -> team.queryForInstances("b-billing"));
+        assertDenied(() -> client.create().forPath("/services/b-billing/intruder", INSTANCE));
+        assertDenied(() -> client.setData().forPath("/services", INSTANCE));
+        assertDenied(() -> everybody.registerService(
+                ServiceInstance.builder().name("a-orders").address("192.0.2.3").build()));
+        assertThat(ids("old")).as("written without authentication").containsExactly("1");
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void a_dubbo_provider_needs_only_its_service() throws Exception {
+        teams.user("dubbo", "write service providers:com.a.Orders:*");
+        CuratorFramework client = curator("dubbo:dubbo", "");
+        String url = URLEncoder.encode("dubbo://192.0.2.1:20880/com.a.Orders?version=1", UTF_8);
+        client.create().creatingParentsIfNeeded().forPath("/dubbo/com.a.Orders/providers/" + url);
+        eventually(() -> assertThat(ids("providers:com.a.Orders:1:")).hasSize(1));
+        assertDenied(() -> client.create().creatingParentsIfNeeded().forPath("/dubbo/com.b.Billing/providers/" + url));
+        assertDenied(() -> client.getChildren().forPath("/dubbo/config/dubbo"));
+    }
+
+    @Test
+    void only_a_grant_that_names_a_service_opens_it_in_the_registry() throws Exception {
+        teams.user("exact", "write znode /services/c-stock");
+        register("c-stock", "rest");
+        ZooKeeper exact = plain("exact:exact");
+        ZooKeeper broad = plain("broad:broad");
+        eventually(
+                () -> assertThat(exact.getChildren("/services/c-stock", false)).containsExactly("rest"));
+        assertThat(broad.getChildren("/services", false)).doesNotContain("c-stock");
+        assertThat(broad.exists("/services/c-stock/rest", false)).isNull();
+        assertThatThrownBy(() -> broad.setData("/services/c-stock/rest", INSTANCE, -1))
+                .isInstanceOf(KeeperException.NoNodeException.class);
+
+        broad.create("/services/c-stock/intruder", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        exact.create("/services/c-stock/closed", INSTANCE, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
+        exact.create("/services/c-stock/open", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+
+        eventually(() -> assertThat(ids("c-stock")).containsExactlyInAnyOrder("rest", "open"));
+        assertThat(broad.getChildren("/services/c-stock", false))
+                .containsExactlyInAnyOrder("intruder", "closed", "open");
+        teams.deleteUser("exact");
+        eventually(() -> assertThat(ids("c-stock")).containsExactly("rest"));
+    }
+
+    @Test
+    void the_etcd_api_cannot_forge_an_owner() {
+        String[] broad = Teams.bearer(teams.token("forger", "broad"));
+        String key = TreePaths.NODES + "/services/forged/1";
+        Znode.Builder node = Znode.newBuilder().setData(ByteString.copyFrom(INSTANCE));
+        assertThat(put(key, node.build().toByteString(), broad)).isEqualTo(403);
+        assertThat(put(key, node.setWriter("root").build().toByteString(), broad))
+                .isEqualTo(403);
+        assertThat(put(key, node.setWriter("broad").build().toByteString(), broad))
+                .isEqualTo(200);
+        assertThat(put(key, node.setOwner(7).build().toByteString(), broad)).isEqualTo(403);
+    }
+
+    @Test
+    void a_session_ends_with_its_user_its_token_or_the_permission_on_its_nodes() throws Exception {
+        teams.user("deleted", "write znode /held")
+                .user("revoked", "write znode /held")
+                .user("demoted", "write znode /held");
+        teams.call("POST", "/znodes/v1/held", "");
+        List<ZooKeeper> clients = List.of(
+                plain("deleted:deleted"),
+                plain("x:" + teams.token("revoked", "revoked")),
+                plain("demoted:demoted"),
+                plain("revoked:revoked"));
+        for (int i = 0; i < clients.size(); i++) {
+            create(clients.get(i), "/held/" + i, CreateMode.EPHEMERAL);
+        }
+
+        teams.deleteUser("deleted");
+        teams.call("DELETE", "/auth/v1/tokens/revoked", "");
+        teams.call("POST", "/v3/auth/user/revoke", "{\"name\":\"demoted\",\"role\":\"demoted\"}");
+
+        eventually(() -> assertThat(clients.get(3).getChildren("/held", false)).containsExactly("3"));
+        assertThat(resume(clients.get(0).getSessionId(), clients.get(0).getSessionPasswd()))
+                .isFalse();
+    }
+
+    @Test
+    void a_disconnected_session_can_be_resumed_only_while_its_user_exists() throws Exception {
+        teams.user("away", "write znode /away");
+        ZooKeeper zk = plain("away:away");
+        create(zk, "/away", CreateMode.EPHEMERAL);
+        zk.getTestable().injectSessionExpiration(); // Stops the client, and leaves its session.
+        assertThat(resume(zk.getSessionId(), zk.getSessionPasswd())).isTrue();
+
+        teams.deleteUser("away");
+        teams.call("POST", "/v3/auth/user/add", "{\"name\":\"away\",\"password\":\"away\"}");
+        teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"away\",\"role\":\"away\"}");
+
+        assertThat(resume(zk.getSessionId(), zk.getSessionPasswd())).isFalse();
+        assertThat(http.send("GET", "/znodes/v1/away", "", teams.root()).status())
+                .isEqualTo(404);
+    }
+
+    @Test
+    void an_authenticated_client_keeps_its_session_through_a_restart() throws Exception {
+        teams.user("stays", "write znode /stays");
+        ZooKeeper zk = plain("stays:stays");
+        create(zk, "/stays", CreateMode.EPHEMERAL);
+        zk.exists("/stays", true);
+
+        member.kill();
+        member.start();
+
+        eventually(() -> assertThat(zk.setData("/stays", new byte[1], -1).getEphemeralOwner())
+                .isEqualTo(zk.getSessionId()));
+        assertThat(events.take()).isEqualTo("NodeDataChanged /stays");
+    }
+
+    @Test
+    void watches_count_toward_the_limit_and_end_with_the_permission() throws Exception {
+        teams.user("watcher", "read znode /watched");
+        assertThat(put("@sys/limits/user/watcher", ByteString.copyFromUtf8("watches=1"), teams.root()))
+                .isEqualTo(200);
+        ZooKeeper zk = plain("watcher:watcher");
+        zk.exists("/watched", true);
+        assertThatThrownBy(() -> zk.exists("/watched/more", true))
+                .isInstanceOf(KeeperException.QuotaExceededException.class);
+        teams.call("POST", "/znodes/v1/watched", "");
+        assertThat(events.take()).isEqualTo("NodeCreated /watched");
+        zk.addWatch("/watched", AddWatchMode.PERSISTENT_RECURSIVE);
+
+        teams.call("POST", "/v3/auth/user/revoke", "{\"name\":\"watcher\",\"role\":\"watcher\"}");
+        teams.call("POST", "/znodes/v1/watched/hidden", "");
+        teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"watcher\",\"role\":\"watcher\"}");
+        teams.call("POST", "/znodes/v1/watched/shown", "");
+
+        assertThat(events.take()).isEqualTo("NodeCreated /watched/shown");
+    }
+
+    @Test
+    void anonymous_callers_have_their_role_but_no_user_in_acls() throws Exception {
+        ZooKeeper nobody = plain("");
+        ZooKeeper withDigest = plain("legacy:secret");
+        create(nobody, "/open", CreateMode.PERSISTENT);
+        withDigest.create("/open/mine", null, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
+
+        assertThat(withDigest.getACL("/open/mine", null))
+                .extracting(ACL::getId)
+                .extracting("scheme")
+                .containsExactly("digest");
+        assertDenied(() -> nobody.getData("/open/mine", false, null));
+        assertThatThrownBy(() -> nobody.create("/open/x", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT))
+                .isInstanceOf(KeeperException.InvalidACLException.class);
+        assertDenied(() -> nobody.getChildren("/apps", false));
+        assertDenied(() -> plain("a:a").getChildren("/open", false));
+    }
+}
