@@ -14,6 +14,7 @@ import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebErrors;
+import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
@@ -21,6 +22,7 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ForwardingCaller;
 import io.fairlead.server.replica.Owner;
+import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -59,12 +61,20 @@ final class ConnectionCredentials implements Caller {
     private final Supplier<String> commonName;
     private final List<ZnodeAcl> identities = new ArrayList<>();
     private final MemoryBudget.Account memory;
-    private volatile String basicCredentials = "";
+    private volatile @Nullable Digest accepted;
 
     /** Null without a token. An owner outlives the login token, as a session must. */
     private volatile @Nullable Caller authenticated;
 
     private volatile @Nullable Login login;
+
+    private volatile boolean hasFailedLogin;
+
+    private record Digest(String name, String password) {
+        String header() {
+            return BasicAuthenticator.basicHeader(name + ":" + password);
+        }
+    }
 
     ConnectionCredentials(
             SessionOwners owners, BasicAuthenticator authenticator, Channel channel, Supplier<String> commonName) {
@@ -101,7 +111,9 @@ final class ConnectionCredentials implements Caller {
             RefusalLog.exceeded(ZooKeeperLimits.SECRET, address);
             return completedFuture(false);
         }
-        String[] parts = secret.toStringUtf8().split(":", 2);
+        String text = secret.toStringUtf8();
+        // The name is shown in ACLs, so a token must not be taken for one.
+        String[] parts = !text.contains(":") && isApiToken(text) ? new String[] {"", text} : text.split(":", 2);
         ZnodeAcl identity = Acls.identity(scheme, parts[0] + ":" + digest("SHA-1", secret));
         if (!identities.contains(identity)) {
             if (identities.size() == ZooKeeperLimits.IDENTITIES.max()) {
@@ -113,17 +125,19 @@ final class ConnectionCredentials implements Caller {
             }
             identities.add(identity);
         }
-        return parts.length < 2
-                ? completedFuture(true)
-                : authenticate(BasicAuthenticator.basicHeader(secret.toStringUtf8()));
+        return parts.length < 2 ? completedFuture(true) : authenticate(new Digest(parts[0], parts[1]));
     }
 
-    private CompletionStage<Boolean> authenticate(String candidate) {
+    private boolean isApiToken(String text) {
+        return ApiTokens.hasUsualForm(text) || ApiTokens.find(text, owners.accounts()) != null;
+    }
+
+    private CompletionStage<Boolean> authenticate(Digest candidate) {
         return exchange(candidate).thenCompose(any -> {
-            if (!candidate.equals(basicCredentials) || isTokenCurrent()) {
+            if (!candidate.equals(accepted) || isTokenCurrent()) {
                 return completedFuture(true);
             }
-            authenticator.invalidate(candidate); // The token was cached before a change of the user.
+            authenticator.invalidate(candidate.header()); // The token was cached before a change of the user.
             return exchange(candidate);
         });
     }
@@ -157,11 +171,11 @@ final class ConnectionCredentials implements Caller {
         return login;
     }
 
-    private CompletionStage<Boolean> exchange(String candidate) {
+    private CompletionStage<Boolean> exchange(Digest candidate) {
         return authenticator
-                .authenticate(this, candidate)
+                .authenticate(this, candidate.header())
                 .thenApply(issued -> {
-                    basicCredentials = candidate;
+                    accepted = candidate;
                     setToken(issued);
                     return true;
                 })
@@ -169,8 +183,12 @@ final class ConnectionCredentials implements Caller {
                     if (!(Failures.unwrap(failure) instanceof AuthException)) {
                         return failedFuture(failure);
                     }
-                    if (candidate.equals(basicCredentials)) {
-                        basicCredentials = "";
+                    // Any other digest is meant for ACLs only, as in ZooKeeper.
+                    if (owners.accounts().user(candidate.name) != null || isApiToken(candidate.password)) {
+                        hasFailedLogin = true;
+                    }
+                    if (candidate.equals(accepted)) {
+                        accepted = null;
                         setToken("");
                     }
                     return completedFuture(true);
@@ -179,8 +197,9 @@ final class ConnectionCredentials implements Caller {
 
     /** Authenticates again if authentication has been enabled or disabled since the client did. */
     void refreshToken() {
-        if (!basicCredentials.isEmpty() && token().isEmpty() != (owners.authRevision() == 0)) {
-            var unused = authenticate(basicCredentials);
+        Digest current = accepted;
+        if (current != null && token().isEmpty() != (owners.authRevision() == 0)) {
+            var unused = authenticate(current);
         }
     }
 
@@ -268,6 +287,12 @@ final class ConnectionCredentials implements Caller {
     @Override
     public String commonName() {
         return commonName.get();
+    }
+
+    /** Without a protocol, a client with wrong credentials does not get the anonymous role. */
+    @Override
+    public @Nullable Protocol protocol() {
+        return hasFailedLogin ? null : Protocol.ZOOKEEPER;
     }
 
     @Override

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Synchronizes service instances between the ZooKeeper tree and the registry, in both directions. It compares state
  * instead of following events, so a new leader continues where the previous one stopped. Entries that originate on one
- * side are never overwritten by the other. A node is an instance for as long as its ACL lets everybody read it and its
- * writer may write the service.
+ * side are never overwritten by the other. A node is an instance for as long as ACLs let everybody list and read it and
+ * its writer may write the service.
  *
  * <p><b>Threads:</b> called on the adapter's event loop, one round at a time. A round visits all nodes and instances, so
  * it runs on a thread of its own, which owns the state. A node that changes meanwhile causes another round.
@@ -184,7 +184,7 @@ final class RegistryBridge {
             }
         }
         remember(current, heapBytes);
-        return syncToRegistry(snapshot, nodes, term)
+        return syncToRegistry(snapshot, tree, nodes, term)
                 .thenCombine(write(term, treeUpdates(snapshot, tree, nodes)), (one, other) -> true);
     }
 
@@ -204,13 +204,16 @@ final class RegistryBridge {
         return instance.extras().containsKey(ServiceNodeCodec.PATH_EXTRA);
     }
 
-    private CompletionStage<Void> syncToRegistry(RegistrySnapshot snapshot, List<NodeState> nodes, long term) {
+    private CompletionStage<Void> syncToRegistry(
+            RegistrySnapshot snapshot, DataTree tree, List<NodeState> nodes, long term) {
         parseNanosLeft = PARSE_NANOS;
         Map<InstanceKey, NodeState> wanted = new HashMap<>();
         Set<String> unparsed = new HashSet<>();
         Map<String, Rights> used = new HashMap<>();
         for (NodeState state : nodes) {
-            if (state.node.getOfRegistry() || !Acls.allows(state.node, Acls.READ, List.of())) {
+            if (state.node.getOfRegistry()
+                    || !isPublic(state.node)
+                    || !isPublic(tree.find(TreePaths.parent(state.path)))) {
                 continue;
             }
             if (!state.isParsed && hasParseTime()) {
@@ -251,6 +254,11 @@ final class RegistryBridge {
                         FencingToken.of(snapshot.find(instance.key()), term), instance.key(), "znode deleted")));
         return CompletableFuture.allOf(
                 changes.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** The parent counts too: its ACL guards the names of its children, and a name is all that Dubbo stores. */
+    private static boolean isPublic(@Nullable Znode node) {
+        return node == null || Acls.allows(node, Acls.READ, List.of());
     }
 
     private boolean hasParseTime() {

@@ -328,6 +328,36 @@ class ZooKeeperTeamsTest {
     }
 
     @Test
+    void an_instance_is_not_published_while_an_acl_hides_the_list_of_its_service() throws Exception {
+        teams.user("hidden", "write service hidden");
+        ZooKeeper zk = plain("hidden:hidden");
+        create(zk, "/services/hidden", CreateMode.PERSISTENT);
+        zk.create("/services/hidden/1", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        eventually(() -> assertThat(ids("hidden")).containsExactly("1"));
+
+        zk.setACL("/services/hidden", Ids.CREATOR_ALL_ACL, -1);
+
+        eventually(() -> assertThat(ids("hidden")).isEmpty());
+    }
+
+    @Test
+    void wrong_credentials_do_not_fall_back_to_the_anonymous_role() throws Exception {
+        String revoked = teams.token("ended", "a");
+        teams.call("DELETE", "/auth/v1/tokens/ended", "");
+        for (String credentials : List.of("a:wrong", "any:" + revoked, revoked)) {
+            assertDenied(() -> plain(credentials).exists("/open/missing", false));
+        }
+        assertThat(plain("legacy:secret").exists("/open/missing", false)).isNull();
+    }
+
+    @Test
+    void a_token_without_a_name_is_accepted_and_does_not_become_a_name() throws Exception {
+        assertThat(plain(teams.token("bare", "a")).whoAmI())
+                .extracting(one -> one.getAuthScheme() + ":" + one.getUser())
+                .containsExactlyInAnyOrder("ip:127.0.0.1", "digest:", "user:a");
+    }
+
+    @Test
     void the_etcd_api_cannot_forge_an_owner() {
         String[] broad = Teams.bearer(teams.token("forger", "broad"));
         String key = TreePaths.NODES + "/services/forged/1";
