@@ -47,8 +47,9 @@ public final class NacosAdapter {
 
     /** Adds the RPCs and routes; {@code tokenTtl} is the lifetime of an access token. */
     public void addTo(Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
-        grpcService.addTo(rpcs);
-        NacosHttpApi api = new NacosHttpApi(routes, new BasicAuthenticator(authenticator), access, false);
+        BasicAuthenticator passwords = new BasicAuthenticator(authenticator);
+        grpcService.addTo(rpcs, passwords);
+        NacosHttpApi api = new NacosHttpApi(routes, passwords, access, false);
         ZipImporter imports =
                 new ZipImporter(documents, new ReleaseService(replica, catalog.registry(), documents.center()), access);
         imports.addTo(routes);

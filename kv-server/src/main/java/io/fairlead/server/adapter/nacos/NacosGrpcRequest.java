@@ -56,6 +56,13 @@ record NacosGrpcRequest(Metadata metadata, JsonNode json, Caller caller) {
         return bearer;
     }
 
+    static NacosPassword passwordInMetadata(Payload payload) {
+        Metadata metadata = payload.getMetadata();
+        return new NacosPassword(
+                NacosLimits.checkField(metadata.getHeadersOrDefault("username", "")),
+                NacosLimits.checkField(metadata.getHeadersOrDefault("password", "")));
+    }
+
     /** Finds the token that some clients put into the body, without building a tree. Empty if there is none. */
     static String tokenInBody(Payload payload) {
         try (JsonParser parser =

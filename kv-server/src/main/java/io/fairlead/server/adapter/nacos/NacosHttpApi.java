@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.FormFields;
 import io.fairlead.server.api.http.OutcomeHeaders;
@@ -97,32 +96,17 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
             return completedFuture(call);
         }
         String token = requireNonNullElse(findToken(call.form(), call.headers()), "");
-        boolean hasPassword = token.isEmpty()
-                && (call.form().get("username") != null || call.form().get("password") != null);
-        return (hasPassword ? tokenOfPassword(call) : completedFuture(token))
+        return (token.isEmpty()
+                        ? passwordOf(call).toToken(authenticator, access.replica(), call.caller())
+                        : completedFuture(token))
                 .thenApply(effectiveToken -> new NacosHttpRequest(
                         call.form(), call.headers(), TokenCaller.of(call.caller(), effectiveToken)))
                 .thenCompose(known -> access.require(known.caller(), Need.USER).thenApply(any -> known));
     }
 
-    /** A cached token may have ended, or may be the empty one from before authentication was enabled. */
-    private CompletionStage<String> tokenOfPassword(NacosHttpRequest call) {
-        String credentials = basicCredentials(call);
-        return authenticator.authenticate(call.caller(), credentials).thenCompose(token -> {
-            Rights rights = access.replica().rights(TokenCaller.of(call.caller(), token));
-            if (rights.isRoot() || (!token.isEmpty() && !rights.user().isEmpty())) {
-                return completedFuture(token);
-            }
-            authenticator.invalidate(credentials);
-            return authenticator.authenticate(call.caller(), credentials);
-        });
-    }
-
-    /** A name with a colon is left out. It would end at the colon, and an API token is valid with any name. */
-    static String basicCredentials(NacosHttpRequest call) {
-        String name = call.param("username");
-        return BasicAuthenticator.basicHeader((name.contains(":") ? "" : name) + ":"
-                + requireNonNullElse(call.form().get("password"), ""));
+    static NacosPassword passwordOf(NacosHttpRequest call) {
+        return new NacosPassword(
+                call.param("username"), requireNonNullElse(call.form().get("password"), ""));
     }
 
     /** The HTTP status of a failure, also used as the error code over gRPC. Clients log in again after a 403. */

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fairlead.server.adapter.nacos.proto.Payload;
+import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
@@ -73,9 +74,13 @@ final class NacosRpcs {
     }
 
     /** Adds the RPCs. */
-    void addTo(Rpcs rpcs) {
+    void addTo(Rpcs rpcs, BasicAuthenticator passwords) {
         Payload empty = Payload.getDefaultInstance();
-        rpcs.unary("Request/request", empty, empty, this::handleUnary);
+        rpcs.unary(
+                "Request/request",
+                empty,
+                empty,
+                (caller, payload, reply) -> handleUnary(passwords, caller, payload, reply));
         rpcs.streaming("BiRequestStream/requestBiStream", empty, empty, ClientStream::new);
     }
 
@@ -148,10 +153,10 @@ final class NacosRpcs {
 
     // ------------------------------------------------------------------------------------------------ single calls
 
-    private void handleUnary(Caller caller, Payload payload, Reply reply) {
+    private void handleUnary(BasicAuthenticator passwords, Caller caller, Payload payload, Reply reply) {
         String type = payload.getMetadata().getType();
         var unused = completedFuture(payload)
-                .thenCompose(same -> dispatch(caller, same))
+                .thenCompose(same -> dispatch(passwords, caller, same))
                 .thenCompose(response -> send(response, caller, reply))
                 .exceptionally(failure -> {
                     reply.send(NacosMessage.join(List.of(
@@ -183,7 +188,7 @@ final class NacosRpcs {
                 WorkerPools.RENDER);
     }
 
-    private CompletionStage<NacosMessage> dispatch(Caller caller, Payload payload) {
+    private CompletionStage<NacosMessage> dispatch(BasicAuthenticator passwords, Caller caller, Payload payload) {
         String type = payload.getMetadata().getType();
         NacosConnection connection = connections.get(caller.address());
         if (isIsolated()) {
@@ -211,8 +216,8 @@ final class NacosRpcs {
         }
         int size = payload.getBody().getValue().size();
         MemoryBudget.Account account = memory.open(MemoryBudget.Use.REQUESTS);
-        return authenticate(caller, payload)
-                .thenCompose(any -> NacosAccess.parse(size, () -> NacosGrpcRequest.of(caller, payload)))
+        return authenticate(passwords, caller, payload)
+                .thenCompose(sender -> NacosAccess.parse(size, () -> NacosGrpcRequest.of(sender, payload)))
                 .thenCompose(request -> {
                     long treeBytes = request.treeBytes();
                     if (treeBytes > SMALL_TREE_BYTES) {
@@ -224,15 +229,24 @@ final class NacosRpcs {
                 .whenComplete((response, failure) -> account.close());
     }
 
-    private CompletionStage<?> authenticate(Caller caller, Payload payload) {
+    /** Returns the sender with its verified credentials. */
+    private CompletionStage<Caller> authenticate(BasicAuthenticator passwords, Caller caller, Payload payload) {
+        return findToken(passwords, caller, payload)
+                .thenApply(token -> TokenCaller.of(caller, token))
+                .thenCompose(sender -> access.replica().authenticate(sender).thenApply(any -> sender));
+    }
+
+    private CompletionStage<String> findToken(BasicAuthenticator passwords, Caller caller, Payload payload) {
         Replica replica = access.replica();
         String token = NacosGrpcRequest.tokenInMetadata(payload);
-        // An anonymous role admits the connection too, but must not hide a token in the body.
+        // An anonymous role admits the connection too, but must not hide other credentials.
         if (!token.isEmpty() || replica.rights(caller).isRoot()) {
-            return replica.authenticate(TokenCaller.of(caller, token));
+            return completedFuture(token);
         }
         return NacosAccess.parse(payload.getBody().getValue().size(), () -> NacosGrpcRequest.tokenInBody(payload))
-                .thenCompose(inBody -> replica.authenticate(TokenCaller.of(caller, inBody)));
+                .thenCompose(inBody -> TokenCaller.isToken(inBody)
+                        ? completedFuture(inBody)
+                        : NacosGrpcRequest.passwordInMetadata(payload).toToken(passwords, replica, caller));
     }
 
     private @Nullable Handler handlerOf(String type) {

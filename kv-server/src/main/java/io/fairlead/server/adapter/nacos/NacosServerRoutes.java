@@ -62,7 +62,7 @@ record NacosServerRoutes(Replica replica, NacosCatalog catalog, ConfigCenter cen
 
     /** Reports half the real token TTL, because clients refresh only shortly before the reported expiry. */
     private CompletionStage<WebResponse> login(BasicAuthenticator authenticator, NacosHttpRequest request) {
-        String password = NacosHttpApi.basicCredentials(request);
+        String password = NacosHttpApi.passwordOf(request).basicHeader();
         authenticator.invalidate(password);
         return authenticator
                 .authenticate(request.caller(), password)

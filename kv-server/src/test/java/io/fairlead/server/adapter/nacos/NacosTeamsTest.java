@@ -123,8 +123,19 @@ class NacosTeamsTest {
         }
 
         JsonNode call(String token, String type, String json) {
-            return NacosGrpcRequest.of(Caller.SERVER, calls.call("Request/request", payload(type, token, json), EMPTY))
+            return call(payload(type, token, json));
+        }
+
+        private JsonNode call(Payload request) {
+            return NacosGrpcRequest.of(Caller.SERVER, calls.call("Request/request", request, EMPTY))
                     .json();
+        }
+
+        /** Returns the error code. */
+        int queryWithPassword(String user, String password, String service) {
+            Payload.Builder request = payload("ServiceQuery", "", "{'serviceName':'" + service + "'}").toBuilder();
+            request.getMetadataBuilder().putHeaders("username", user).putHeaders("password", password);
+            return call(request.build()).path("errorCode").asInt();
         }
 
         int errorOf(String token, String type, String json) {
@@ -277,6 +288,22 @@ class NacosTeamsTest {
             assertThat(connection.errorOf("", "ServiceQuery", query.formatted("open", "wrong")))
                     .isEqualTo(403);
         }
+    }
+
+    @Test
+    void a_grpc_request_can_carry_a_password_instead_of_a_token() throws Exception {
+        try (Connection connection = new Connection()) {
+            assertThat(connection.queryWithPassword("a", "a", "a-x")).isZero();
+            assertThat(connection.queryWithPassword("any", a, "a-x")).isZero();
+            assertThat(connection.queryWithPassword("a", "wrong", "open")).isEqualTo(403);
+            assertThat(connection.queryWithPassword("", "", "open")).isZero();
+        }
+    }
+
+    @Test
+    void an_empty_name_and_password_are_not_credentials() {
+        assertThat(ok("", "GET", "ns/instance/list?serviceName=open&username=&password="))
+                .contains("hosts");
     }
 
     @Test
