@@ -241,6 +241,34 @@ class DiscoveryTeamsTest {
     }
 
     @Test
+    void the_default_vip_addresses_of_clients_need_no_grant_and_claim_nothing() {
+        String defaults = ",'vipAddress':'h:80','secureVipAddress':'unknown'";
+        assertThat(registerWithEureka(a, "A-PLAIN", "1", defaults).status()).isEqualTo(204);
+        assertThat(registerWithEureka(root, "ROOT-PLAIN", "1", defaults).status())
+                .isEqualTo(204);
+
+        assertThat(get(reader, "/eureka/vips/h:80").findValuesAsText("app")).containsExactly("ROOT-PLAIN");
+        assertThat(get(reader, "/eureka/svips/unknown").findValuesAsText("app")).containsExactly("ROOT-PLAIN");
+        assertThat(get(reader, "/eureka/vips/a-plain").findValuesAsText("app")).containsExactly("A-PLAIN");
+    }
+
+    @Test
+    void eureka_uses_the_anonymous_role_only_without_credentials() {
+        assertThat(http.send("GET", "/eureka/apps").status()).isEqualTo(401);
+
+        teams.role("open-eureka", "read service a-orders").anonymous("eureka", "open-eureka");
+        assertThat(http.send("GET", "/eureka/apps").body()).contains("A-ORDERS").doesNotContain("B-BILLING");
+        assertThat(http.send("GET", "/eureka/apps/B-BILLING").status()).isEqualTo(401);
+        assertThat(http.send("DELETE", "/eureka/apps/A-ORDERS/1").status()).isEqualTo(401);
+        assertThat(http.send("GET", SERVICES).status()).isEqualTo(401);
+        assertThat(send("wrong", "GET", "/eureka/apps", "").status()).isEqualTo(401);
+        assertThat(http.send("GET", "/eureka/apps", "", "Authorization", "Basic " + base64("any:" + b))
+                        .body())
+                .contains("B-BILLING")
+                .doesNotContain("A-ORDERS");
+    }
+
+    @Test
     void an_instance_id_does_not_displace_that_of_another_team() {
         assertThat(registerWithEureka(b, "B-ID", "same", "").status()).isEqualTo(204);
         assertThat(send(a, "GET", "/eureka/instances/same", "").status()).isEqualTo(404);
@@ -321,6 +349,21 @@ class DiscoveryTeamsTest {
 
             teams.call("DELETE", "/auth/v1/tokens/envoy", "");
             assertThat(billing.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+        }
+    }
+
+    @Test
+    void xds_uses_the_anonymous_role_only_without_credentials_and_while_it_is_set() throws Exception {
+        teams.role("open-xds", "read service a-orders").anonymous("xds", "open-xds");
+        try (var anonymous = xds("", CLUSTERS);
+                var wrong = xds("wrong", CLUSTERS)) {
+            assertThat(anonymous.next().getResourcesList())
+                    .extracting(Resource::getName)
+                    .containsExactly("a-orders");
+            assertThat(wrong.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+
+            teams.call("DELETE", "/auth/v1/anonymous/xds", "");
+            assertThat(anonymous.status().getDescription()).contains("user name is empty");
         }
     }
 

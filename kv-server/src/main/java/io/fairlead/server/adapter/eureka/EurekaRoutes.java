@@ -13,6 +13,7 @@ import io.fairlead.server.eureka.EurekaRules;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.service.registry.Alias;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
@@ -100,6 +101,10 @@ public final class EurekaRoutes {
 
     private CompletionStage<WebResponse> register(WebRequest request) {
         return parseInstance(request)
+                .thenApply(sent -> Alias.withoutForbiddenDefaults(
+                        replica.rights(request.caller()),
+                        sent,
+                        EurekaMetadata.get(sent, EurekaMetadata.HOST_NAME, sent.host())))
                 .thenCompose(instance -> registrations
                         .register(request.caller(), instance)
                         .thenApply(done -> {

@@ -5,8 +5,10 @@ import io.fairlead.kv.auth.Rights;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,29 @@ public record Alias(String field, ServiceKey service) {
     /** The name that Eureka's clients take a name for. They convert it to upper case, which merges some letters. */
     public static String folded(String name) {
         return name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Removes the names that clients send if none is configured, unless the user may claim them: {@code unknown} in
+     * Spring Cloud, and {@code HOST:PORT} in Netflix's client. They must not make a registration fail.
+     */
+    public static Instance withoutForbiddenDefaults(Rights rights, Instance instance, String hostName) {
+        if (rights.isRoot()) {
+            return instance;
+        }
+        Map<String, String> extras = new TreeMap<>(instance.extras());
+        for (String field : FIELDS) {
+            String value = extras.getOrDefault(EXTRAS_PREFIX + field, "");
+            boolean isDefault =
+                    value.equals("unknown") || value.replaceFirst(":\\d+$", ":").equals(hostName + ":");
+            if (isDefault
+                    && of(instance).anyMatch(alias -> alias.field.equals(field) && !rights.mayWrite(alias.range()))) {
+                extras.remove(EXTRAS_PREFIX + field);
+            }
+        }
+        return extras.size() == instance.extras().size()
+                ? instance
+                : instance.toBuilder().extras(extras).build();
     }
 
     /** The first alias that a write newly claims without the permission to do so. */
