@@ -12,6 +12,9 @@ import java.util.Optional;
  * <p><b>Threads:</b> any; must not block, and must not throw for a malformed record.
  */
 public interface DirectWriteCheck {
+    /** As in etcd, a user who may write all of these may also delete them all. */
+    KeyRange ALL_KEYS = KeyRange.between(new byte[1], null);
+
     /** Returns why a user with these permissions may not make this put; empty if it may. */
     Optional<String> refusal(Rights rights, PutRequest put);
 

@@ -15,8 +15,6 @@ final class ConsulWriteCheck implements DirectWriteCheck {
             + KvLayout.CONSUL_PREFIX + " through the etcd API; use the Consul API");
 
     /** No key is empty, so no permission starts with the empty key. */
-    private static final KeyRange ALL_KEYS = KeyRange.between(new byte[1], null);
-
     @Override
     public Optional<String> refusal(Rights rights, PutRequest put) {
         return REFUSAL;

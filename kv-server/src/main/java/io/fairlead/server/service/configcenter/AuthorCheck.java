@@ -1,5 +1,6 @@
 package io.fairlead.server.service.configcenter;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps clients of the etcd API from forging authors and versions. They cannot write the history, and a document that
+ * Keeps clients of the etcd API from forging authors and versions. They cannot write or delete the history, and a document that
  * they write must name them as its author and must not contradict the history.
  *
  * <p><b>Threads:</b> any.
@@ -38,6 +39,13 @@ record AuthorCheck(Replica replica) implements DirectWriteCheck {
         return Stream.concat(Stream.of(document.current()), document.grayRelease().stream())
                 .flatMap(version -> refusal(rights, id.get(), version).stream())
                 .findFirst();
+    }
+
+    @Override
+    public Optional<String> deletionRefusal(Rights rights, KeyRange range) {
+        return ConfigKeys.mayIncludeHistory(range) && !rights.mayWrite(ALL_KEYS)
+                ? Optional.of("deleting the history of a document needs the root role or permission on all keys")
+                : Optional.empty();
     }
 
     private Optional<String> refusal(Rights rights, DocumentId id, DocumentVersion version) {

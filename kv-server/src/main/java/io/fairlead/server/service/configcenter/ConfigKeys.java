@@ -80,6 +80,15 @@ final class ConfigKeys {
                 .isPresent();
     }
 
+    /** False if a range ends before the history of the namespace that it starts in. Documents sort before it. */
+    static boolean mayIncludeHistory(KeyRange range) {
+        return parseNamespacePrefix(ByteString.copyFrom(range.from()))
+                .filter(namespace -> namespace.startsWith(ROOT))
+                .map(namespace -> range.meets(
+                        KeyRange.between(namespace.concat(utf8("history/")).toByteArray(), null)))
+                .orElse(true);
+    }
+
     static ByteString versionKey(DocumentId id, long number) {
         return historyPrefix(id).concat(utf8(String.format(Locale.ROOT, "%010d", number)));
     }

@@ -291,6 +291,15 @@ class ConfigTeamsTest {
         assertThat(as("orders", "POST", "/v3/election/campaign", campaign).body())
                 .contains("permission denied");
 
+        for (String range : List.of(
+                "{\"key\":\"%s\"}".formatted(base64(history + "0000000001")),
+                "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64(history), base64(history + "z")))) {
+            assertThat(as("orders", "POST", "/v3/kv/deleterange", range).body()).contains("deleting the history");
+        }
+        assertThat(as("orders", "POST", "/v3/kv/deleterange", "{\"key\":\"%s\"}".formatted(base64(document + "-other")))
+                        .status())
+                .isEqualTo(200);
+
         String next = own.replace("\"number\":1", "\"number\":2");
         assertThat(as("orders", "POST", "/v3/kv/put", keyValue(document, next)).status())
                 .isEqualTo(200);
