@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.consul.CatalogResponseCache.Document;
 import io.fairlead.server.adapter.consul.JsonStream.Part;
@@ -147,6 +148,9 @@ final class ConsulCatalogRoutes {
         return ConsulResponses.withErrorMapping(request -> {
             String name = request.parameter("name");
             KeyRange range = InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name);
+            // As in Consul, a forbidden service looks empty. This check only records the refusal in the audit log.
+            var unused = replica.require(
+                    request.caller(), new Need.OnRange(range, (rights, attached) -> rights.mayReadAny(range)));
             Function<RegistrySnapshot, Stream<RegisteredInstance>> instances =
                     directory -> directory.instances(ServiceKey.of(name)).stream();
             return respond(

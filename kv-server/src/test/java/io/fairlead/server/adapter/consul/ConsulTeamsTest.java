@@ -16,12 +16,14 @@ import com.ecwid.consul.v1.catalog.CatalogServicesRequest;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two teams, a read-only user and an anonymous caller share the Consul API and the etcd v2 API. */
 @Tag("extended")
@@ -43,11 +46,14 @@ class ConsulTeamsTest {
     private static TestMember member;
     private static HttpTester http;
     private static Teams teams;
+    private static Path auditLog;
     private static String sessionWithoutOwner;
 
     @BeforeAll
-    static void start() throws IOException {
-        member = new TestMember("--enable-v2", "--bcrypt-cost=4", "--consul-key-prefix=/kv/");
+    static void start(@TempDir Path directory) throws IOException {
+        auditLog = directory.resolve("audit.log");
+        member = new TestMember(
+                "--audit-log-path=" + auditLog, "--enable-v2", "--bcrypt-cost=4", "--consul-key-prefix=/kv/");
         http = new HttpTester(member.port());
         sessionWithoutOwner = new ConsulCalls(http).session("{'TTL':'600s'}");
         new ConsulCalls(http).put("b/old?acquire=" + sessionWithoutOwner, "");
@@ -227,6 +233,13 @@ class ConsulTeamsTest {
         assertThat(get(owner, "/v1/catalog/services").body())
                 .contains("a-web", "b-web")
                 .doesNotContain("d-web");
+    }
+
+    @Test
+    void a_forbidden_service_looks_empty_and_is_named_in_the_audit_log() {
+        assertThat(get(as("a"), "/v1/health/service/b-audited").body()).isEqualTo("[]");
+
+        AdapterSupport.eventually(() -> assertThat(auditLog).content().containsPattern("b-audited.*permission denied"));
     }
 
     @Test
