@@ -48,7 +48,7 @@ class DeniedRpcsTest {
 
     @ParameterizedTest
     @CsvSource({"nobody,user name is empty", "small,permission denied", "expired,invalid auth token"})
-    void no_method_of_a_door_answers(String who, String refusal) throws Exception {
+    void every_method_of_an_adapter_checks_its_caller(String who, String refusal) throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder()
                         .options("--auth-token-ttl=" + (who.equals("expired") ? 1 : 300))
                         .start();
@@ -62,8 +62,12 @@ class DeniedRpcsTest {
                                     ? AdapterSupport.token(http, "app")
                                     : AdapterSupport.expiredToken(http));
             for (Rpc rpc : kv.members().get(0).server().rpcs().all()) {
-                if (!rpc.name()
-                        .matches("(etcdserverpb|v3lockpb|v3electionpb|grpc)\\..*|" + NACOS + "|" + NACOS_STREAM)) {
+                // A user's xDS resources are filtered instead; see DiscoveryTeamsTest.
+                boolean isFiltered = who.equals("small") && rpc.name().startsWith("envoy.");
+                if (!isFiltered
+                        && !rpc.name()
+                                .matches("(etcdserverpb|v3lockpb|v3electionpb|grpc)\\..*|" + NACOS + "|"
+                                        + NACOS_STREAM)) {
                     try (TestMember.Stream<Message, Message> stream =
                             user.open(rpc.name(), rpc.request(), rpc.response())) {
                         stream.send(rpc.request());

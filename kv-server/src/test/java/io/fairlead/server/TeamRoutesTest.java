@@ -1,0 +1,241 @@
+package io.fairlead.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.kv.KeyRange;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.api.http.WebRoutes.Route;
+import io.fairlead.server.replica.Protocol;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Calls every route, including those that are added later, on the objects of the team alpha: as that team, as the team
+ * beta, as a user who may read everything, and as an anonymous caller who may discover services.
+ */
+@Tag("extended")
+class TeamRoutesTest {
+    private static final String METADATA = "secret-metadata-of-";
+    private static final String CONTENT = "secret-content";
+
+    /** By the end of the route. NAME is the name of the object. */
+    private static final Map<String, String> BODIES = Map.of(
+            "/v1/agent/service/register", "{'Name':'NAME','Check':{'TTL':'1h'}}",
+            "/v1/agent/check/register", "{'Name':'NAME-check','ServiceID':'NAME','TTL':'1h'}",
+            "/v1/agent/check/update/{id*}", "{'Status':'passing'}",
+            "/v1/catalog/register", "{'Address':'10.0.0.1','Service':{'Service':'NAME'}}",
+            "/v1/catalog/deregister", "{'Node':'n','ServiceID':'NAME'}",
+            "/v1/import", "[{'key':'NAME','value':'eA=='}]",
+            "/v1/txn", "[{'KV':{'Verb':'set','Key':'NAME','Value':'eA=='}},{'KV':{'Verb':'get','Key':'NAME'}}]",
+            "PUT /registry/v1/services/{service}/instances/{id}", "{'host':'10.0.0.2'}",
+            "POST /registry/v1/releases", "{'instances':[{'service':'NAME','id':'NAME','weight':2}]}",
+            "/apps/{app}",
+                    "{'instance':{'instanceId':'NAME','app':'NAME','hostName':'h','ipAddr':'10.0.0.1',"
+                            + "'vipAddress':'NAME','dataCenterInfo':{'name':'MyOwn'}}}");
+
+    /** Routes for operators, which no grant of a team allows. */
+    private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
+            + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake"
+            + "|GET /v1/operator/.*|(POST|PUT|DELETE) .*/console/namespaces";
+
+    /** Logins and the console's files name no object. Streams do not end; the tests of each protocol cover them. */
+    private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events";
+
+    private static final String[] ANONYMOUS = {};
+
+    private final SoftAssertions softly = new SoftAssertions();
+    private final TestMember member;
+    private final HttpTester http;
+    private final Teams teams;
+
+    TeamRoutesTest() throws IOException {
+        member = new TestMember("--enable-v2", "--zookeeper-port=" + FreePort.next());
+        http = new HttpTester(member.port());
+        teams = Teams.enable(http);
+    }
+
+    @Test
+    void each_caller_can_do_what_its_grants_allow_and_nothing_else() throws IOException {
+        try (member) {
+            String[] alpha = addUser("alpha", "write", "alpha*");
+            String[] beta = addUser("beta", "write", "beta*");
+            String[] reader = addUser("reader", "read", "*");
+            teams.role("discovery", "read service * *");
+            for (Protocol protocol : Protocol.values()) {
+                teams.anonymous(protocol.label(), "discovery");
+            }
+            createObjects("beta");
+            Map<String, String> before = createObjects("alpha");
+            assertThat(before).hasSizeGreaterThan(5);
+
+            for (Route route : member.routes().all()) {
+                String name = route.method() + " " + route.template();
+                if (name.matches(NOT_CALLED)) {
+                    continue;
+                }
+                checkOtherTeam(route, beta);
+                checkAnonymous(route);
+                Answer read = send(route, "alpha", reader);
+                if (route.method().equals("GET") && !name.matches(FOR_OPERATORS + "|GET /auth/.*")) {
+                    softly.assertThat(read.status())
+                            .as("reader: " + name + read.body())
+                            .isNotIn(401, 403);
+                }
+                if (!route.method().equals("GET")) {
+                    softly.assertThat(revisionsOfAlpha())
+                            .as("changed by others: " + name)
+                            .isEqualTo(before);
+                }
+
+                Answer own = send(route, "alpha", alpha);
+                softly.assertThat(own.status() == 401 || own.status() == 403)
+                        .as("owner refused: " + name + own.body())
+                        .isEqualTo(name.matches(FOR_OPERATORS));
+                if (!route.method().equals("GET") && !revisionsOfAlpha().equals(before)) {
+                    before = createObjects("alpha");
+                }
+            }
+            checkLists(alpha, reader);
+            softly.assertAll();
+        }
+    }
+
+    private void checkOtherTeam(Route route, String[] beta) {
+        String name = "other team: " + route.method() + " " + route.template();
+        Answer existing = send(route, "alpha", beta);
+        softly.assertThat(existing.body()).as(name).doesNotContain(METADATA + "alpha", CONTENT);
+        softly.assertThat(existing.status())
+                .as(name + " must not reveal what exists: " + existing.body())
+                .isEqualTo(send(route, "missing", beta).status());
+        if (route.method().equals("GET")) {
+            Answer own = send(route, "beta", beta);
+            softly.assertThat(own.body()).as(name).doesNotContainIgnoringCase("alpha");
+        }
+    }
+
+    private void checkAnonymous(Route route) {
+        String name = route.method() + " " + route.template();
+        Answer answer = send(route, "alpha", ANONYMOUS);
+        softly.assertThat(answer.body()).as("anonymous: " + name).doesNotContain(CONTENT);
+        if (name.matches("GET (/registry/v1/services|/eureka/apps|/v1/catalog|/v1/health|.*/ns/instance).*")
+                && !name.endsWith("/watchers")) {
+            softly.assertThat(answer.status())
+                    .as("anonymous: " + name + answer.body())
+                    .isNotIn(401, 403);
+        }
+    }
+
+    /** The other checks would also pass if every list were empty. */
+    private void checkLists(String[] alpha, String[] reader) {
+        for (String path : List.of(
+                "/registry/v1/services",
+                "/config/v1/documents",
+                "/eureka/apps",
+                "/nacos/v1/ns/service/list?pageNo=1&pageSize=10",
+                "/nacos/v1/cs/configs?search=blur&dataId=&group=&pageNo=1&pageSize=10",
+                "/v1/catalog/services",
+                "/v1/kv/?keys",
+                "/v2/keys/",
+                "/znodes/v1/?view=children")) {
+            softly.assertThat(http.send("GET", path, "", alpha).body())
+                    .as(path)
+                    .containsIgnoringCase("alpha")
+                    .doesNotContainIgnoringCase("beta");
+            softly.assertThat(http.send("GET", path, "", reader).body())
+                    .as(path)
+                    .containsIgnoringCase("alpha")
+                    .containsIgnoringCase("beta");
+        }
+    }
+
+    private String[] addUser(String user, String access, String names) {
+        teams.user(
+                user,
+                access + " service " + names,
+                access + " document " + names,
+                access + " consul-key " + names,
+                access + " znode /" + names);
+        // The keys of etcd v2 are granted as in etcd.
+        byte[] prefix = ("/" + names.replace("*", "")).getBytes(UTF_8);
+        Base64.Encoder base64 = Base64.getEncoder();
+        teams.call(
+                "POST",
+                "/v3/auth/role/grant",
+                "{'name':'%s','perm':{'permType':'%s','key':'%s','range_end':'%s'}}"
+                        .replace('\'', '"')
+                        .formatted(
+                                user,
+                                access.equals("read") ? "READ" : "READWRITE",
+                                base64.encodeToString(prefix),
+                                base64.encodeToString(KeyRange.ofPrefix(prefix).to())));
+        return Teams.bearer(teams.token(user, user));
+    }
+
+    private Map<String, String> createObjects(String name) {
+        String[] root = teams.root();
+        String instance = "/registry/v1/services/" + name + "/instances/" + name;
+        http.send("DELETE", instance, "", root);
+        teams.call(
+                "PUT",
+                instance,
+                "{\"host\":\"10.0.0.1\",\"port\":1,\"ttlSeconds\":3600,\"metadata\":{\"a\":\"" + METADATA + name
+                        + "\"}}");
+        teams.call("PUT", "/config/v1/documents/" + name, CONTENT);
+        teams.call("PUT", "/config/v1/documents/" + name + ".yml", "a: " + CONTENT);
+        teams.call("PUT", "/v1/kv/" + name, CONTENT);
+        http.send("DELETE", "/v2/keys/" + name + "?recursive=true", "", root);
+        teams.call("PUT", "/v2/keys/" + name + "?value=" + CONTENT, "");
+        http.send("DELETE", "/znodes/v1/" + name, "", root);
+        teams.call("POST", "/znodes/v1/" + name, CONTENT);
+        return revisionsOfAlpha();
+    }
+
+    /** Leaves out the znodes that the leader creates for instances, because it does so in the background. */
+    private Map<String, String> revisionsOfAlpha() {
+        JsonNode all = teams.call(
+                        "POST", "/v3/kv/range", "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"keys_only\":true}")
+                .json();
+        Map<String, String> revisions = new TreeMap<>();
+        for (JsonNode entry : all.get("kvs")) {
+            String key = new String(Base64.getDecoder().decode(entry.get("key").asText()), UTF_8);
+            if (key.contains("alpha") && !key.contains("/services/alpha") && !key.contains("/history/")) {
+                revisions.put(key, entry.get("mod_revision").asText());
+            }
+        }
+
+        return revisions;
+    }
+
+    private Answer send(Route route, String object, String[] credentials) {
+        String name = route.method() + " " + route.template();
+        String path = route.template()
+                .replace("{version}", "1")
+                .replace("{state}", "any")
+                .replace("{profiles}", "default")
+                .replace("{label}", "public")
+                .replace("{protocol}", "dns")
+                .replace("{file}", object + "-default.yml")
+                .replaceAll("\\{[^}]*}", object);
+        String query = name.contains("/auth/v1/")
+                ? ""
+                : "?from=1&to=1&value=UP&percent=5&enable=true&serviceName=NAME&ip=10.0.0.1&port=1&healthy=true"
+                        + "&dataId=NAME&group=DEFAULT_GROUP&content=x&namespaceId=public&pageNo=1&pageSize=10"
+                        + "&Listening-Configs=NAME%02DEFAULT_GROUP%02%01";
+        String body = route.method().equals("GET")
+                ? ""
+                : BODIES.entrySet().stream()
+                        .filter(known -> name.endsWith(known.getKey()))
+                        .map(known -> known.getValue().replace('\'', '"').replace("NAME", object))
+                        .findFirst()
+                        .orElse("{}");
+        return http.send(route.method(), path + query.replace("NAME", object), body, credentials);
+    }
+}
