@@ -26,11 +26,9 @@ final class Watcher {
     final WatchRights.Place place;
     final boolean reportsProgress;
 
-    @Nullable
-    Watcher previous;
+    @Nullable Watcher previous;
 
-    @Nullable
-    Watcher next;
+    @Nullable Watcher next;
 
     private State state = State.LIVE;
     private long main;

@@ -94,8 +94,7 @@ record CheckDefinition(
     }
 
     /** Converts this to a registry health check, which probes the instance's own address; null for a TTL check. */
-    @Nullable
-    HealthCheck toHealthCheck() {
+    @Nullable HealthCheck toHealthCheck() {
         if (kind.equals(TTL)) {
             return null;
         }

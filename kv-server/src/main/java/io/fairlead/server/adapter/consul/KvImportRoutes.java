@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.consul;
 
-
 import io.fairlead.server.api.http.BatchedImport;
 import io.fairlead.server.api.http.ImportReport;
 import io.fairlead.server.api.http.WebException;

@@ -53,8 +53,7 @@ final class KvTreeReader {
     }
 
     /** The next key with its flags and lock; null at the end. */
-    @Nullable
-    KeyState nextKey() {
+    @Nullable KeyState nextKey() {
         KeyValue value = values.next();
         if (value == null) {
             return null;
@@ -76,8 +75,7 @@ final class KvTreeReader {
     }
 
     /** The next distinct name, cut off after the first separator that follows the prefix; null at the end. */
-    @Nullable
-    String nextName(String separator) {
+    @Nullable String nextName(String separator) {
         KeyValue value = values.next();
         if (value == null) {
             return null;

@@ -83,8 +83,7 @@ final class SharedWatches {
             ranges.forEach(range -> stream.create(WatchSpec.of(range, watchKey.from)));
         }
 
-        @Nullable
-        Watcher remove(Waiter<Boolean> waiter) {
+        @Nullable Watcher remove(Waiter<Boolean> waiter) {
             waiters.remove(waiter);
             if (!waiters.isEmpty()) {
                 return this;

@@ -151,8 +151,7 @@ record NodeTree(KvStore store, long revision, Rights viewer, MemoryBudget memory
     }
 
     /** Finds a node. Throws if it has no key of its own and an ancestor is a file. */
-    @Nullable
-    KeysNode find(String path) {
+    @Nullable KeysNode find(String path) {
         if (path.isEmpty()) {
             return KeysNode.implicitDirectory(path, KeyValue.getDefaultInstance());
         }

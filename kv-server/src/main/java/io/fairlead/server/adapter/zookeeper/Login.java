@@ -41,8 +41,7 @@ record Login(String account, String fingerprint) {
     }
 
     /** Returns the login's current permissions; null if it has ended. */
-    @Nullable
-    Rights rights(Replica replica, Accounts accounts) {
+    @Nullable Rights rights(Replica replica, Accounts accounts) {
         User record = accounts.user(account);
         boolean isValid = record != null
                 && (fingerprint.isEmpty() || fingerprint.equals(fingerprintOf(record)))

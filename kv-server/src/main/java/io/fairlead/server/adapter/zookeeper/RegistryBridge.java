@@ -88,12 +88,10 @@ final class RegistryBridge {
         boolean isParsed;
 
         /** For a znode that was made from the registry: the instance that it was last found to match. */
-        @Nullable
-        Instance source;
+        @Nullable Instance source;
 
         /** Null if the znode describes no instance. */
-        @Nullable
-        InstanceKey key;
+        @Nullable InstanceKey key;
 
         /** The revision of the registry's instance that was last found to match. */
         long matchedRevision = -1;

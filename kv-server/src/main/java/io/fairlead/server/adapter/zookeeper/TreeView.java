@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TreeView(DataTree tree, ZnodeRights rights) {
     /** Returns a node, or null if it is missing or hidden. Of a node that is only an ancestor, it has no data. */
-    @Nullable
-    Znode find(String path) {
+    @Nullable Znode find(String path) {
         Znode node = tree.find(path);
         if (node == null || (node.getOfRegistry() && !showsByName(path, node))) {
             return null;
@@ -40,8 +39,7 @@ record TreeView(DataTree tree, ZnodeRights rights) {
     }
 
     /** Like {@link #find}, but the parents of instances are always there for a user who {@link ZnodeRights#onlyDiscovers}. */
-    @Nullable
-    Znode findOrAssume(String path) {
+    @Nullable Znode findOrAssume(String path) {
         Znode node = find(path);
         return node == null && rights.onlyDiscovers(path) ? TreePaths.UNWRITTEN : node;
     }

@@ -33,12 +33,10 @@ final class RestartDetector {
         long restartedNanos;
 
         /** The process of the newest instance, if that has expired. */
-        @Nullable
-        Long lostProcess;
+        @Nullable Long lostProcess;
 
         /** The process that the newest instance continues, because it registered after that one had expired. */
-        @Nullable
-        Long continuedProcess;
+        @Nullable Long continuedProcess;
     }
 
     /** Notes a new instance. */

@@ -35,8 +35,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "DOMAIN",
             description = "Discover the members from the DNS SRV records of this domain instead of using --endpoints.")
-    @Nullable
-    String domain;
+    @Nullable String domain;
 
     @Option(
             names = "--discovery-srv-name",
@@ -73,16 +72,14 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "NAME[:PASSWORD]",
             description = "User to authenticate as. Prompts for the password if none is given.")
-    @Nullable
-    String user;
+    @Nullable String user;
 
     @Option(
             names = "--password",
             scope = ScopeType.INHERIT,
             paramLabel = "PASSWORD",
             description = "Password of the user in --user.")
-    @Nullable
-    String password;
+    @Nullable String password;
 
     @Option(
             names = "--token",
@@ -90,32 +87,28 @@ public final class GlobalOptions {
             paramLabel = "TOKEN",
             description = "API token to authenticate with, instead of --user. Prefer the environment variable"
                     + " KVCTL_TOKEN, because other users of this machine can see arguments.")
-    @Nullable
-    String token;
+    @Nullable String token;
 
     @Option(
             names = "--cacert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "CA certificates for verifying the members' TLS certificates.")
-    @Nullable
-    File authorities;
+    @Nullable File authorities;
 
     @Option(
             names = "--cert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "Client certificate for mutual TLS. Requires --key.")
-    @Nullable
-    File certificate;
+    @Nullable File certificate;
 
     @Option(
             names = "--key",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description = "Private key of the client certificate in --cert.")
-    @Nullable
-    File key;
+    @Nullable File key;
 
     @Option(
             names = "--insecure-skip-tls-verify",

@@ -41,24 +41,20 @@ public final class TokenCommands {
     void create(
             @Parameters(index = "0", paramLabel = "NAME", description = "The name of the token.") String name,
             @Parameters(index = "1..*", arity = "0..*", hidden = true) @Nullable List<String> unexpected,
-            @Option(names = "--role", paramLabel = "ROLE", description = "The role that the token has.") @Nullable
-                    String role,
+            @Option(names = "--role", paramLabel = "ROLE", description = "The role that the token has.") @Nullable String role,
             @Option(names = "--for-user", paramLabel = "USER", description = "The user that the token acts as.")
-                    @Nullable
-                    String user,
+                    @Nullable String user,
             @Option(
                             names = "--ttl",
                             paramLabel = "TIME",
                             description = "The lifetime of the token, such as 90d or 720h. Default: no expiry.")
-                    @Nullable
-                    String ttl,
+                    @Nullable String ttl,
             @Option(
                             names = "--from-file",
                             paramLabel = "FILE",
                             description = "Import an existing value, such as a Consul token, from a file. With -, read"
                                     + " it from standard input.")
-                    @Nullable
-                    String file) {
+                    @Nullable String file) {
         if (unexpected != null && !unexpected.isEmpty()) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,

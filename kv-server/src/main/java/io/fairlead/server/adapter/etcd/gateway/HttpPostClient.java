@@ -38,8 +38,7 @@ final class HttpPostClient extends GatewayClient {
     }
 
     @Override
-    @Nullable
-    String timeout() {
+    @Nullable String timeout() {
         return request.getHeader("grpc-timeout");
     }
 
