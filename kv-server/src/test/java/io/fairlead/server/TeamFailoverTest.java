@@ -1,0 +1,107 @@
+package io.fairlead.server;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.EmbeddedMember;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryForever;
+import org.apache.zookeeper.CreateMode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Grants, API tokens, anonymous roles and the owners of sessions hold on every member, after failures too. */
+@Tag("extended")
+@Timeout(180)
+class TeamFailoverTest {
+    private static final String INSTANCE = "/registry/v1/services/orders/instances/1";
+    private static final String PERSISTENT = "{\"host\":\"10.0.0.1\",\"ttlSeconds\":0}";
+
+    @Test
+    void permissions_and_owners_survive_a_failover_and_a_restart() throws Exception {
+        try (EmbeddedKv kv =
+                EmbeddedKv.builder().members(3).options("--bcrypt-cost=4").start()) {
+            EmbeddedMember follower = AdapterSupport.other(kv, AdapterSupport.leader(kv));
+            HttpTester http = AdapterSupport.http(follower);
+            Teams teams = Teams.enable(http)
+                    .user("orders", "write service orders", "write consul-key orders/", "write znode /orders")
+                    .user("billing", "write service billing", "write consul-key billing/")
+                    .role("discovery", "read service *")
+                    .anonymous("eureka", "discovery");
+            String token = teams.token("orders", "orders");
+            String[] orders = Teams.bearer(token);
+            String[] revoked = Teams.bearer(teams.token("revoked", "orders"));
+            assertThat(http.send("PUT", INSTANCE, PERSISTENT, revoked).status()).isBetween(200, 201);
+            teams.call("DELETE", "/auth/v1/tokens/revoked", "");
+            String session = http.send("PUT", "/v1/session/create", "{}", orders)
+                    .json()
+                    .get("ID")
+                    .asText();
+            assertThat(http.send("PUT", "/v1/kv/orders/lock?acquire=" + session, "x", orders)
+                            .body())
+                    .contains("true");
+
+            try (CuratorFramework curator = curator(kv, token)) {
+                curator.create()
+                        .creatingParentsIfNeeded()
+                        .withMode(CreateMode.EPHEMERAL)
+                        .forPath("/orders/leader");
+
+                AdapterSupport.killLeaderOtherThan(kv, follower);
+                assertPermissions(kv, orders, revoked, session);
+                kv.members().forEach(EmbeddedMember::kill);
+                kv.members().forEach(EmbeddedMember::start);
+                assertPermissions(kv, orders, revoked, session);
+                assertThat(curator.checkExists().forPath("/orders/leader").getEphemeralOwner())
+                        .isEqualTo(curator.getZookeeperClient().getZooKeeper().getSessionId());
+
+                // The Consul session has no TTL, so only the end of its owner can end it.
+                teams.deleteUser("orders");
+                eventually(() -> assertThat(
+                                teams.call("GET", "/v1/kv/orders/lock", "").body())
+                        .doesNotContain(session));
+                eventually(() -> assertThat(http.send("GET", "/znodes/v1/orders/leader", "", teams.root())
+                                .status())
+                        .isEqualTo(404));
+            }
+        }
+    }
+
+    private static CuratorFramework curator(EmbeddedKv kv, String token) {
+        CuratorFramework client = CuratorFrameworkFactory.builder()
+                .connectString(
+                        kv.members().stream().map(EmbeddedMember::zooKeeper).collect(Collectors.joining(",")))
+                .authorization("digest", ("any:" + token).getBytes(UTF_8))
+                .retryPolicy(new RetryForever(100))
+                .build();
+        client.start();
+        return client;
+    }
+
+    private static void assertPermissions(EmbeddedKv kv, String[] orders, String[] revoked, String session) {
+        String[] billing = Teams.as("billing");
+        for (EmbeddedMember member : kv.members()) {
+            if (!member.isRunning()) {
+                continue;
+            }
+            HttpTester http = AdapterSupport.http(member);
+            eventually(() -> assertThat(
+                            http.send("PUT", INSTANCE, PERSISTENT, orders).status())
+                    .isEqualTo(200));
+
+            assertThat(http.send("PUT", INSTANCE, PERSISTENT, revoked).status()).isEqualTo(401);
+            assertThat(http.send("DELETE", INSTANCE, "", billing).status()).isEqualTo(403);
+            assertThat(http.send("GET", "/eureka/apps").body()).contains("ORDERS");
+            assertThat(http.send("GET", "/eureka/apps", "", billing).body()).doesNotContain("ORDERS");
+            assertThat(http.send("GET", "/registry/v1/services").status()).isEqualTo(401);
+            http.send("PUT", "/v1/session/destroy/" + session, "", billing);
+            assertThat(http.send("GET", "/v1/kv/orders/lock", "", orders).body())
+                    .contains(session);
+        }
+    }
+}
