@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -374,6 +376,34 @@ class DiscoveryTeamsTest {
         try (var stream = xds(root, ENDPOINTS, "a-pay.prod.fairlead")) {
             assertThat(endpoints(stream.next())).contains("192.0.2.7").doesNotContain("192.0.2.66");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "web.one/instances/1,                web,     public, one",
+        "web/instances/1?group=Two,          web,     public, two",
+        "web/instances/1?namespace=three.ns, web,     ns,     three",
+        "web/instances/1?group=x.four,       web.x,   public, four",
+        "web/instances/1?group=FIVE,         web,     public, Five"
+    })
+    void a_new_service_cannot_take_the_domain_name_of_another(
+            String existing, String service, String namespace, String group) {
+        String token = tokenOfNewRole(group, "write service * " + namespace + " " + group);
+        String query = "/instances/1?namespace=" + namespace + "&group=" + group;
+        String record = "{'namespace':'%s','group':'%s','service':'%s','id':'1','host':'h'}"
+                .formatted(namespace, group, service);
+        register(root, existing, "192.0.2.7");
+
+        Answer refused = send(token, "PUT", SERVICES + "/" + service + query, "{'host':'h'}");
+
+        assertThat(refused.status()).isEqualTo(403);
+        assertThat(refused.body()).contains("DNS and xDS name");
+        assertThat(put(token, "@sys/registry/instances/%s/%s/%s/1".formatted(namespace, group, service), record))
+                .isEqualTo(403);
+        assertThat(send(root, "DELETE", SERVICES + "/" + existing, "").status()).isEqualTo(204);
+        register(token, service + query, "192.0.2.8");
+        assertThat(send(token, "DELETE", SERVICES + "/" + service + query, "").status())
+                .isEqualTo(204);
     }
 
     @Test

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Another name under which clients find an instance. Claiming it needs write permission on the service of that name.
  *
- * @param field the Eureka field that has the name
+ * @param field the Eureka field that has the name, or {@link #DOMAIN_NAME}
  * @param service the service whose name it is
  */
 public record Alias(String field, ServiceKey service) {
+    private static final String DOMAIN_NAME = "DNS and xDS name";
     private static final String EXTRAS_PREFIX = "eureka.";
     private static final List<String> FIELDS = List.of("vipAddress", "secureVipAddress");
 
@@ -59,12 +60,19 @@ public record Alias(String field, ServiceKey service) {
     }
 
     /** The first alias that a write newly claims without the permission to do so. */
-    static Optional<Alias> firstForbidden(Rights rights, @Nullable Instance before, Instance after) {
+    static Optional<Alias> firstForbidden(
+            Rights rights, @Nullable Instance before, Instance after, RegistrySnapshot registry) {
         if (rights.isRoot() || (before != null && before.extras().equals(after.extras()))) {
             return Optional.empty();
         }
+        // A caller who may not write the instance must not learn which names are in use.
+        Stream<Alias> domainNames =
+                before == null && rights.mayWrite(after.key().range())
+                        ? DomainNameIndex.displacedBy(ServiceKey.of(after.key()), registry)
+                                .map(rival -> new Alias(DOMAIN_NAME, rival))
+                        : Stream.empty();
         Set<Alias> held = before == null ? Set.of() : of(before).collect(Collectors.toSet());
-        return of(after)
+        return Stream.concat(domainNames, of(after))
                 .filter(alias -> !held.contains(alias) && !rights.mayWrite(alias.range()))
                 .findFirst();
     }
@@ -84,6 +92,10 @@ public record Alias(String field, ServiceKey service) {
 
     /** The message for a caller that may not claim this alias. */
     String refusal() {
+        if (field.equals(DOMAIN_NAME)) {
+            return "the " + field + " '" + DomainNameIndex.nameOf(service)
+                    + "' is in use by another service, and taking it needs write permission on that service";
+        }
         String name = service.service();
         int length = Math.min(name.length(), RegistryLimits.NAME.maxInt());
         return field + " '" + name.substring(0, length) + "' needs write permission on the service of that name";

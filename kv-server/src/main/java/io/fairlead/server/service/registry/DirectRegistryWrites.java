@@ -19,10 +19,10 @@ final class DirectRegistryWrites {
     private DirectRegistryWrites() {}
 
     /** Installs the checks. */
-    static void install(Replica replica) {
+    static void install(Replica replica, RegistryCache cache) {
         replica.checkDirectWrites(InstanceKey.KEY_PREFIX, (rights, put) -> {
             InstanceKey key = InstanceKey.parseOrNull(put.getKey());
-            return key == null ? Optional.empty() : checkInstance(rights, put, stored(replica, key));
+            return key == null ? Optional.empty() : checkInstance(rights, put, stored(replica, key), cache.latest());
         });
         for (String prefix : List.of(StoredInstance.OVERRIDES_PREFIX, ConnectionCountStore.KEY_PREFIX)) {
             replica.checkDirectWrites(prefix, (rights, put) -> checkCompanion(rights, put, prefix));
@@ -44,7 +44,8 @@ final class DirectRegistryWrites {
                 .orElse(null);
     }
 
-    private static Optional<String> checkInstance(Rights rights, PutRequest put, @Nullable Instance before) {
+    private static Optional<String> checkInstance(
+            Rights rights, PutRequest put, @Nullable Instance before, RegistrySnapshot registry) {
         if (put.getIgnoreValue()) {
             // The event of this write repeats the stored author.
             return before == null ? Optional.empty() : checkAuthor(rights, before.change());
@@ -57,7 +58,7 @@ final class DirectRegistryWrites {
             return Optional.empty();
         }
         return checkAuthor(rights, after.change())
-                .or(() -> Alias.firstForbidden(rights, before, after).map(Alias::refusal));
+                .or(() -> Alias.firstForbidden(rights, before, after, registry).map(Alias::refusal));
     }
 
     private static Optional<String> checkAuthor(Rights rights, ChangeInfo change) {

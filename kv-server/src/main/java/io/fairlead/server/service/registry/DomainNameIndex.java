@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,13 @@ public final class DomainNameIndex {
         } else if (order == 0) {
             tied.add(name);
         }
+    }
+
+    /** The services that would lose their name if a service were added; none if it exists already. */
+    static Stream<ServiceKey> displacedBy(ServiceKey added, RegistrySnapshot snapshot) {
+        return snapshot.find(added) != null
+                ? Stream.empty()
+                : snapshot.named(nameOf(added)).filter(rival -> MOST_LITERAL_FIRST.compare(added, rival) <= 0);
     }
 
     private static long dots(String name) {

@@ -37,6 +37,7 @@ final class InstanceWriter {
     private static final int SAME_SIZE_BYTES = 256;
 
     private final Replica replica;
+    private final RegistryCache cache;
     private final long minTtlSeconds;
     private final UpdateQueues<InstanceKey> queues;
 
@@ -63,8 +64,9 @@ final class InstanceWriter {
     /** One try of an update. Its result is empty if the store had changed. */
     private interface Attempt extends Function<StoredInstance, CompletionStage<Optional<UpdateResult>>> {}
 
-    InstanceWriter(Replica replica, long minTtlSeconds, Executor executor) {
+    InstanceWriter(Replica replica, RegistryCache cache, long minTtlSeconds, Executor executor) {
         this.replica = replica;
+        this.cache = cache;
         this.minTtlSeconds = minTtlSeconds;
         this.queues = new UpdateQueues<>(executor);
     }
@@ -102,7 +104,7 @@ final class InstanceWriter {
 
     /** Fails if the new record claims an {@link Alias} that the caller has no permission for. */
     CompletionStage<?> authorizeAliases(Caller caller, StoredInstance stored, Instance after) {
-        Alias alias = Alias.firstForbidden(replica.rights(caller), stored.instance(), after)
+        Alias alias = Alias.firstForbidden(replica.rights(caller), stored.instance(), after, cache.latest())
                 .orElse(null);
         if (alias == null) {
             return completedFuture(true);

@@ -69,11 +69,11 @@ public final class Registry {
         this.clock = clock;
         this.worker = worker;
         this.cache = new RegistryCache(replica, clock, worker, selfPreservation);
-        this.writer = new InstanceWriter(replica, minTtlSeconds, worker::execute);
+        this.writer = new InstanceWriter(replica, cache, minTtlSeconds, worker::execute);
         this.heartbeats = new HeartbeatBatcher(replica, worker);
         this.connectionCounts = new ConnectionCountStore(replica);
         this.loadBalancer = new LoadBalancer(connectionCounts::connections);
-        DirectRegistryWrites.install(replica);
+        DirectRegistryWrites.install(replica, cache);
         new SelfPreservationFlag(replica, selfPreservation, worker).start();
         new OverrideRetention(replica, cache, worker, rules.overrideRetention()).start();
     }

@@ -84,6 +84,12 @@ final class RegistryCache implements WatchListener {
         worker.execute(this::tick);
     }
 
+    /** The instances as this member knows them now; empty while they are not loaded. */
+    RegistrySnapshot latest() {
+        State now = state;
+        return now == null ? RegistrySnapshot.EMPTY : now.snapshot();
+    }
+
     /** Fails the reads that have waited too long, and tries to load a dropped cache again. */
     void tick() {
         long now = replica.nanoTime();
@@ -171,7 +177,8 @@ final class RegistryCache implements WatchListener {
     }
 
     /** The current snapshot; null until the instances are loaded and the watch has started. */
-    @Nullable RegistrySnapshot snapshot() {
+    @Nullable
+    RegistrySnapshot snapshot() {
         State now = state;
         return isWatching && now != null ? now.snapshot : null;
     }

@@ -31,7 +31,8 @@ public final class RegistrySnapshot {
 
     /** Makes a snapshot a view of those instances in a range of {@code source} that a user may read. */
     private record Filter(RegistrySnapshot source, Rights rights, KeyRange range) {
-        @Nullable Service find(ServiceKey key) {
+        @Nullable
+        Service find(ServiceKey key) {
             Service service = source.find(key);
             KeyRange keys = key.range();
             if (service == null || !keys.meets(range) || !rights.mayReadAny(keys)) {
@@ -101,6 +102,11 @@ public final class RegistrySnapshot {
     /** A service; null if it has no instances. */
     public @Nullable Service find(ServiceKey key) {
         return filter == null ? shards.get(shardOf(key)).services().get(key) : filter.find(key);
+    }
+
+    /** The services that have a {@linkplain DomainNameIndex#nameOf domain name}, whoever may read them. */
+    Stream<ServiceKey> named(String name) {
+        return shards.stream().flatMap(shard -> shard.named(name));
     }
 
     /** An instance; null if there is none. */
@@ -194,7 +200,8 @@ public final class RegistrySnapshot {
         }
 
         /** Removes an instance. Returns its previous value, or null if there was none. */
-        @Nullable RegisteredInstance remove(InstanceKey key, long atRevision) {
+        @Nullable
+        RegisteredInstance remove(InstanceKey key, long atRevision) {
             revision = Math.max(revision, atRevision);
             Changes changes = changesOf(key);
             RegisteredInstance old =

@@ -6,26 +6,49 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The services of a {@link RegistrySnapshot} that have the same hash. Immutable. */
 final class ServiceShard {
-    static final ServiceShard EMPTY = new ServiceShard(Map.of(), null);
+    static final ServiceShard EMPTY = new ServiceShard(Map.of());
 
     private final Map<ServiceKey, Service> services;
 
     /** In the order of the store. Only a filtered list needs it, so it is computed on first use. */
     private volatile @Nullable List<ServiceKey> sortedKeys;
 
-    private ServiceShard(Map<ServiceKey, Service> services, @Nullable List<ServiceKey> sortedKeys) {
+    /** The sorted hashes of the services' domain names, also computed on first use. */
+    private volatile int @Nullable [] nameHashes;
+
+    private ServiceShard(Map<ServiceKey, Service> services) {
         this.services = services;
-        this.sortedKeys = sortedKeys;
     }
 
     /** The next version of this shard, which takes ownership of the map. */
     ServiceShard with(Map<ServiceKey, Service> next) {
-        List<ServiceKey> sorted = sortedKeys;
-        return new ServiceShard(next, sorted != null && next.keySet().equals(services.keySet()) ? sorted : null);
+        ServiceShard shard = new ServiceShard(next);
+        if ((sortedKeys != null || nameHashes != null) && next.keySet().equals(services.keySet())) {
+            shard.sortedKeys = sortedKeys;
+            shard.nameHashes = nameHashes;
+        }
+        return shard;
+    }
+
+    /** The services that have a {@linkplain DomainNameIndex#nameOf domain name}. */
+    Stream<ServiceKey> named(String name) {
+        int[] hashes = nameHashes;
+        if (hashes == null) {
+            hashes = services.keySet().stream()
+                    .mapToInt(key -> DomainNameIndex.nameOf(key).hashCode())
+                    .sorted()
+                    .toArray();
+            nameHashes = hashes;
+        }
+        return Arrays.binarySearch(hashes, name.hashCode()) < 0
+                ? Stream.empty()
+                : services.keySet().stream()
+                        .filter(key -> DomainNameIndex.nameOf(key).equals(name));
     }
 
     Map<ServiceKey, Service> services() {
