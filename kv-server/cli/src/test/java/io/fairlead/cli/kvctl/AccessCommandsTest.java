@@ -80,7 +80,8 @@ class AccessCommandsTest {
                 .isEqualTo("Role a/b+c may write service orders-* (namespace prod, group DEFAULT_GROUP)\n");
         output("role grant-permission a/b+c read --prefix k/");
         assertThat(output("role grants a/b+c"))
-                .isEqualTo("write, service, orders-*, prod, DEFAULT_GROUP\nread, etcd keys, [k/, k0), , \n");
+                .isEqualTo(
+                        "write service 'orders-*' --namespace prod --group DEFAULT_GROUP\nread etcd keys [k/, k0)\n");
         output("role revoke a/b+c service orders-* --namespace prod");
         assertThat(output("role grants a/b+c -w json")).startsWith("{\"role\":\"a/b+c\",\"grants\":[],");
     }
@@ -93,7 +94,7 @@ class AccessCommandsTest {
         assertThat(printed).matches("flt_\\p{XDigit}+\n");
         assertThat(output("get app/a" + token)).isEmpty();
         assertThat(run("", "put app/a 1" + token).err()).contains("permission denied");
-        assertThat(output("role grants reader" + token)).startsWith("read, consul-key, app/*");
+        assertThat(output("role grants reader" + token)).startsWith("read consul-key 'app/*'\n");
         assertThat(output("token list")).contains("ci, reader, , ").doesNotContain(printed.strip());
         assertThat(run("new\n", "user passwd token:ci --interactive=false").err())
                 .contains("have no password");

@@ -2,10 +2,13 @@ package io.fairlead.server.adapter.etcd2;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.KvError;
 import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
+import org.jspecify.annotations.Nullable;
 
 /** An etcd v2 API error. Clients identify it by its numeric code. */
 final class KeysException extends RuntimeException {
@@ -65,9 +68,16 @@ final class KeysException extends RuntimeException {
                 .objectNode()
                 .put("errorCode", kind.code)
                 .put("message", kind.message)
-                .put("cause", cause.getMessage())
+                .put("cause", describe(cause))
                 .put("index", index);
         return OutcomeHeaders.of(
                 cause, WebResponse.json(status, json + "\n").withHeader("X-Etcd-Index", Long.toString(index)));
+    }
+
+    /** The store's message for missing credentials is that of etcd v3. The first words here are those of etcd v2. */
+    private static @Nullable String describe(Throwable cause) {
+        return cause instanceof AuthException denied && denied.reason() == KvError.USER_EMPTY
+                ? "Insufficient credentials: send a user name and password, or an API token"
+                : cause.getMessage();
     }
 }

@@ -467,7 +467,9 @@ class ConsulTeamsTest {
         assertThat(get(as("va"), keys + "/b/dir").status()).isEqualTo(403);
         assertThat(get(as("va"), keys + "/b/missing").status()).isEqualTo(403);
         assertThat(put(as("reader"), keys + "/b/x?value=1").status()).isEqualTo(403);
-        assertThat(put(ANONYMOUS, keys + "/b/x?value=1").status()).isEqualTo(401);
+        Answer anonymous = put(ANONYMOUS, keys + "/b/x?value=1");
+        assertThat(anonymous.status()).isEqualTo(401);
+        assertThat(anonymous.body()).contains("Insufficient credentials", "API token");
         assertThat(http.send("DELETE", keys + "?recursive=true", "", as("va")).status())
                 .isEqualTo(403);
         assertThat(http.send("DELETE", keys + "/a?recursive=true", "", as("va")).status())

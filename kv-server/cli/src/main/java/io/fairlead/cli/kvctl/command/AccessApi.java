@@ -12,6 +12,7 @@ import io.fairlead.server.common.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ final class AccessApi {
     /** Prints one object, which is {@code line} in the simple format. */
     void printLine(JsonNode json, String line) {
         List<String> columns = json.propertyStream().map(Map.Entry::getKey).toList();
-        context.print(new Result(json, List.of(json), columns, line));
+        context.print(new Result(json, List.of(json), columns, List.of(line)));
     }
 
     /** Prints {@code json} in the JSON format, and otherwise the given fields of {@code rows}. */
@@ -79,17 +80,23 @@ final class AccessApi {
         context.print(new Result(json, rows, List.of(columns), null));
     }
 
+    /** Like {@link #printRows}, but the simple format has a {@code line} for each row. */
+    void printLines(JsonNode json, List<JsonNode> rows, Function<JsonNode, String> line, String... columns) {
+        context.print(
+                new Result(json, rows, List.of(columns), rows.stream().map(line).toList()));
+    }
+
     private record Result(
             JsonNode json,
             Iterable<JsonNode> rows,
             List<String> columns,
-            @Nullable String line) implements CommandResult {
+            @Nullable List<String> lines) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {
-            if (line == null) {
+            if (lines == null) {
                 toTable().printSimple(terminal);
             } else {
-                terminal.println(line);
+                lines.forEach(terminal::println);
             }
         }
 

@@ -26,13 +26,15 @@ final class ResourceArguments {
             names = "--namespace",
             paramLabel = "NAMESPACE",
             description = "The namespace of a group, service or document. Default: public.")
-    @Nullable String namespace;
+    @Nullable
+    String namespace;
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
             description = "The group of a service or document. Default: DEFAULT_GROUP.")
-    @Nullable String group;
+    @Nullable
+    String group;
 
     @Option(names = "--prefix", description = "Select all resources whose name starts with NAME.")
     boolean isPrefix;
@@ -75,6 +77,21 @@ final class ResourceArguments {
             json.put("group", group);
         }
         return json.put("name", isPrefix && !name.endsWith("*") ? name + "*" : name);
+    }
+
+    /** Returns the arguments that select a resource, quoted for a shell. */
+    static String toArguments(JsonNode resource) {
+        return resource.path("type").asText() + " "
+                + quote(resource.path("name").asText())
+                + Stream.of("namespace", "group")
+                        .filter(resource::has)
+                        .map(field ->
+                                " --" + field + " " + quote(resource.get(field).asText()))
+                        .collect(Collectors.joining());
+    }
+
+    private static String quote(String argument) {
+        return argument.matches("[\\w./:@-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 
     /** Describes a resource in a sentence. */

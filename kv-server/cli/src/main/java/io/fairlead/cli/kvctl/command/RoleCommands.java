@@ -123,7 +123,8 @@ public final class RoleCommands {
                             paramLabel = "NAME",
                             hideParamSyntax = true,
                             description = ResourceArguments.NAME)
-                    @Nullable List<String> names,
+                    @Nullable
+                    List<String> names,
             @Mixin ResourceArguments resource) {
         ObjectNode request = resource.toJson(type, names, "grant-permission", session.terminal());
         AccessApi api = new AccessApi(session);
@@ -145,7 +146,8 @@ public final class RoleCommands {
                             paramLabel = "NAME",
                             hideParamSyntax = true,
                             description = ResourceArguments.NAME)
-                    @Nullable List<String> names,
+                    @Nullable
+                    List<String> names,
             @Mixin ResourceArguments resource) {
         if (type.equals("read") || type.equals("write")) {
             throw new CommandException(
@@ -164,7 +166,8 @@ public final class RoleCommands {
     }
 
     @Command(
-            description = "Lists the grants of a role, and its other permissions on keys.",
+            description =
+                    "Lists the grants of a role as the arguments of 'role grant', and its other permissions on keys.",
             footer = "  kvctl role grants orders")
     void grants(@Parameters(paramLabel = "ROLE", description = "The name of the role.") String role) {
         AccessApi api = new AccessApi(session);
@@ -173,7 +176,13 @@ public final class RoleCommands {
                         all.path("grants").valueStream(),
                         all.path("keyPermissions").valueStream().map(RoleCommands::keyRow))
                 .toList();
-        api.printRows(all, rows, "access", "type", "name", "namespace", "group");
+        api.printLines(all, rows, RoleCommands::grantLine, "access", "type", "name", "namespace", "group");
+    }
+
+    private static String grantLine(JsonNode row) {
+        String resource =
+                row.has("key") ? "etcd keys " + row.path("name").asText() : ResourceArguments.toArguments(row);
+        return Escapes.singleLine(LosslessUtf8.encode(row.path("access").asText() + " " + resource));
     }
 
     private static JsonNode keyRow(JsonNode permission) {
@@ -200,7 +209,8 @@ public final class RoleCommands {
             @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range if END is given.")
                     String key,
             @Parameters(paramLabel = "END", arity = "0..1", description = "The end of the key range (exclusive).")
-                    @Nullable String end,
+                    @Nullable
+                    String end,
             @Option(names = "--prefix", description = "Select all keys that have KEY as their prefix.") boolean prefix,
             @Option(
                             names = "--from-key",
@@ -246,7 +256,8 @@ public final class RoleCommands {
             @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range if END is given.")
                     String key,
             @Parameters(paramLabel = "END", arity = "0..1", description = "The end of the key range (exclusive).")
-                    @Nullable String end,
+                    @Nullable
+                    String end,
             @Option(names = "--prefix", description = "Select all keys that have KEY as their prefix.") boolean prefix,
             @Option(
                             names = "--from-key",
