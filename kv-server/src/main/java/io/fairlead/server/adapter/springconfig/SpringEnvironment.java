@@ -47,20 +47,29 @@ record SpringEnvironment(List<String> applications, List<String> profiles, Strin
     List<DocumentId> documents() {
         Set<String> names = new LinkedHashSet<>(List.of(SHARED_APPLICATION));
         names.addAll(applications);
-        return documentsOf(names);
+        return documentsOf(names, profiles);
     }
 
     /** The candidates without the shared documents, unless only those are requested. */
     List<DocumentId> ownDocuments() {
+        return documentsOf(ownNames(), profiles);
+    }
+
+    /** Those of {@link #ownDocuments} that apply to every profile. */
+    List<DocumentId> ownDocumentsWithoutProfile() {
+        return documentsOf(ownNames(), List.of());
+    }
+
+    private List<String> ownNames() {
         List<String> own = applications.stream()
                 .filter(name -> !name.equals(SHARED_APPLICATION))
                 .toList();
-        return documentsOf(own.isEmpty() ? applications : own);
+        return own.isEmpty() ? applications : own;
     }
 
-    private List<DocumentId> documentsOf(Collection<String> names) {
+    private List<DocumentId> documentsOf(Collection<String> names, List<String> active) {
         List<String> suffixes = new ArrayList<>(List.of(""));
-        profiles.forEach(profile -> suffixes.add("-" + profile));
+        active.forEach(profile -> suffixes.add("-" + profile));
         Set<DocumentId> documents = new LinkedHashSet<>();
         for (String suffix : reversed(suffixes)) {
             for (String name : reversed(names)) {

@@ -119,9 +119,16 @@ public final class SpringRoutes {
                 .thenApply(body -> WebResponse.of(200, ConfigFileRenderer.contentType(type), body));
     }
 
-    /** A caller that may read only the shared documents is refused, so that no application starts without its own. */
+    /**
+     * No application may start without its own documents for lack of a permission. A grant such as {@code orders-*}
+     * covers every profile of {@code orders} by accident, so it counts only if such a document is published.
+     */
     private CompletionStage<List<DocumentSnapshot>> read(WebRequest request, SpringEnvironment environment) {
-        return center.readPermitted(request.caller(), environment.documents(), environment.ownDocuments());
+        return center.readPermitted(
+                request.caller(),
+                environment.documents(),
+                environment.ownDocuments(),
+                environment.ownDocumentsWithoutProfile());
     }
 
     /**

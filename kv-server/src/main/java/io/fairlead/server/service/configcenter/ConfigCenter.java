@@ -174,11 +174,12 @@ public final class ConfigCenter {
     /**
      * Like {@link #read(Caller, List)}, but a document that the caller may not read appears to be unpublished.
      *
-     * @param anyOf the request is refused unless the caller may read at least one of these
+     * @param anyOf the request is refused unless the caller may read at least one of these, and it is published
+     * @param evenIfMissing those of {@code anyOf} that need not be published
      */
     public CompletionStage<List<DocumentSnapshot>> readPermitted(
-            Caller caller, List<DocumentId> ids, List<DocumentId> anyOf) {
-        return documents.readPermitted(caller, ids, anyOf);
+            Caller caller, List<DocumentId> ids, List<DocumentId> anyOf, List<DocumentId> evenIfMissing) {
+        return documents.readPermitted(caller, ids, anyOf, evenIfMissing);
     }
 
     /** Like {@link #read(Caller, List)}, but without the content, so that the documents may have any size. */

@@ -79,15 +79,18 @@ final class DocumentStore {
     }
 
     /** See {@link ConfigCenter#readPermitted}. */
-    CompletionStage<List<DocumentSnapshot>> readPermitted(Caller caller, List<DocumentId> ids, List<DocumentId> anyOf) {
+    CompletionStage<List<DocumentSnapshot>> readPermitted(
+            Caller caller, List<DocumentId> ids, List<DocumentId> anyOf, List<DocumentId> evenIfMissing) {
         Need need = new Need.OfRequest(
                 ranges(ids), (rights, attached) -> anyOf.stream().anyMatch(id -> rights.mayRead(keyOf(id))));
         return replica.read(caller, need, Freshness.LINEARIZABLE, Length.LONG, store -> {
             Rights rights = replica.rights(caller);
-            if (anyOf.stream().noneMatch(id -> rights.mayRead(keyOf(id)))) {
-                throw new AuthException(rights.denial()); // The token has expired just now.
+            List<DocumentSnapshot> found = read(store, rights, ids, true);
+            if (evenIfMissing.stream().noneMatch(id -> rights.mayRead(keyOf(id)))
+                    && found.stream().noneMatch(one -> one.isPublished() && anyOf.contains(one.id()))) {
+                throw new AuthException(rights.denial());
             }
-            return read(store, rights, ids, true);
+            return found;
         });
     }
 

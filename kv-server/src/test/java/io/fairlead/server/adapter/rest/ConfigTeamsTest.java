@@ -239,6 +239,21 @@ class ConfigTeamsTest {
     }
 
     @Test
+    void spring_refuses_a_caller_whose_grant_covers_only_profiles_without_documents() {
+        user("profiles", "read document orders-*", "read document absent-*", "read document application*");
+
+        Answer refused = get("profiles", "/spring/orders/default");
+        assertThat(refused.status()).isEqualTo(403);
+        assertThat(get("profiles", "/spring/absent/default").body()).isEqualTo(refused.body());
+        assertThat(get("profiles", "/spring/orders-new/default").status()).isEqualTo(200);
+
+        publish("orders-eu.yml?namespace=profiles", "region: eu");
+        teams.grant("profiles", "read document orders-* profiles");
+        assertThat(get("profiles", "/spring/orders/eu/profiles").body()).contains("region");
+        teams.call("DELETE", DOCUMENTS + "orders-eu.yml?namespace=profiles", "");
+    }
+
+    @Test
     void spring_accepts_a_token_as_password_and_in_its_own_header() {
         String path = "/spring/orders/default";
         String token = requireNonNull(TOKENS.get("orders"));
