@@ -16,7 +16,11 @@ public final class Secrets {
     private static final Pattern USER_INFO =
             Pattern.compile("(://)(?:[^\\s/]*|[^\\s/:@\\[]*+:(?!\\d{1,5}[/,\\]])\\S{0,256})(?=@)");
 
-    private static final String NAME = "(?i)((?:password|passwd|passphrase|pwd|secret|(?<!--auth-|cluster-)token"
+    /** The word "token", except in a flag that is no secret and in the user name {@code token:NAME} of an API token. */
+    private static final String TOKEN = "(?<!--auth-|cluster-)"
+            + "(?!(?<=\\buser[ =/])(?<!--user.)token:(?!\\p{XDigit}{8}-\\p{XDigit}{4}-)\\p{Alnum})token";
+
+    private static final String NAME = "(?i)((?:password|passwd|passphrase|pwd|secret|" + TOKEN
             + "|authorization|credentials?|(?:api|access|secret)[-_]?key|cookie|sec-websocket-protocol)";
 
     /** The first group of each pattern is kept, and the rest is replaced. */
@@ -29,8 +33,8 @@ public final class Secrets {
             Pattern.compile(
                     NAME + "(?:\\\\*+[\"'])?(?: *+[=:] *+|%3D|>))(?:(?:basic|bearer|digest) ++)?[^\\s\"'\\\\]\\S*"),
             Pattern.compile("\\b((?:Basic|Bearer) )(?![a-z]++(?![\\w+/=]))[\\w+/=.-]{8,}"),
-            // A JSON Web Token, and a token of the type "simple".
-            Pattern.compile("()\\b(?:eyJ[\\w.-]{16,}|[A-Za-z]{16}\\.\\d++\\b)"),
+            // A JSON Web Token, a generated API token, and a token of the type "simple".
+            Pattern.compile("()\\b(?:eyJ[\\w.-]{16,}|flt_\\p{XDigit}{16,}|[A-Za-z]{16}\\.\\d++\\b)"),
             // Netty quotes bytes that it cannot decode.
             Pattern.compile("(invalid hex byte |SSL/TLS record: |received bytes: |first 5 bytes: )\\S+"));
 

@@ -92,6 +92,14 @@ class SafeEventTest {
                 "http://user:S3/CRET@host/eureka",
                 "username=a&password=S3CRET",
                 "accessToken=S3CRET",
+                "token:S3CRET",
+                "user token: S3CRET",
+                "user token=S3CRET",
+                "--user=token:S3CRET",
+                "user=token:ci token:S3CRET",
+                "user token:4f1c2b9e-7a35-4d08-9c61-0e5d8b3a7f42",
+                "user token:flt_0123456789abcdef",
+                "unexpected flt_0123456789abcdef",
                 "Authorization: Basic S3CRET",
                 "X-Consul-Token: a:S3CRET",
                 "{\"name\":\"a\",\"password\" : \"one \\\" S3CRET\"}",
@@ -120,6 +128,8 @@ class SafeEventTest {
                 "clients=[http://127.0.0.1:2379] key=@sys/config/a",
                 "GET http://host:2379/v2/keys/@sys/a",
                 "etcdserver: invalid auth token",
+                "limit exceeded: 2 watches of user token:orders-prod",
+                "about=[put @sys/limits/user/token:ci] user=token:db-password remote=127.0.0.1:1",
                 "cross-site requests with Basic authentication are not allowed",
                 "--initial-cluster-token=one"
             })
