@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.proto.AuthenticateRequest;
 import io.fairlead.kv.watch.WatchRights;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
@@ -14,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the audit log once their outcome is known. <b>Threads:</b> any. */
 final class AuditRecorder {
+    /** The user and the call of the server's own writes. Only the call is reserved: a user can have any name. */
+    private static final String SERVER_USER = "fairlead:server";
+
+    private static final String SERVER_CALL = "internal";
+
     private final Audit audit;
     private final Authorizer authorizer;
 
@@ -27,6 +33,21 @@ final class AuditRecorder {
         return audit.isOn()
                 ? pending.whenComplete((result, failure) -> record(caller, request, outcome(result, failure)))
                 : pending;
+    }
+
+    /** Records a login when it completes. A successful one is attributed to the user who logged in. */
+    CompletionStage<Authenticator.Login> recordLogin(
+            Caller caller, String name, String password, CompletionStage<Authenticator.Login> pending) {
+        if (!audit.isOn()) {
+            return pending;
+        }
+        return pending.whenComplete((login, failure) -> {
+            String user = failure == null ? login.user() : authorizer.userName(caller);
+            List<String> objects = RequestSummary.of(AuthenticateRequest.newBuilder()
+                    .setName(authorizer.loginName(name, password))
+                    .build());
+            audit.done(new Audit.Deed(user, caller.address(), caller.call(), objects, outcome(login, failure)));
+        });
     }
 
     /** Records a read when it completes, if it was rejected or if reads are audited. */
@@ -104,7 +125,11 @@ final class AuditRecorder {
             List<String> named = objects.isEmpty() && !caller.path().isEmpty()
                     ? List.of("path " + RequestSummary.shorten(caller.path()))
                     : objects;
-            audit.done(new Audit.Deed(authorizer.userName(caller), caller.address(), caller.call(), named, outcome));
+            audit.done(
+                    caller == Caller.SERVER
+                            ? new Audit.Deed(SERVER_USER, "", SERVER_CALL, named, outcome)
+                            : new Audit.Deed(
+                                    authorizer.userName(caller), caller.address(), caller.call(), named, outcome));
         }
     }
 

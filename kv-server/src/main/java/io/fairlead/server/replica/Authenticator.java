@@ -5,7 +5,6 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AuthState;
-import io.fairlead.kv.proto.AuthenticateRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
@@ -18,6 +17,7 @@ import io.fairlead.server.replica.Replica.Length;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges a user name and password for a token, for all protocols. Every attempt is audited. Passwords from one host
@@ -31,6 +31,9 @@ public final class Authenticator {
     private final PasswordHasher passwords;
 
     private record Candidate(User user, AuthState state, boolean isApiToken) {}
+
+    /** A successful login: the user that the client now acts as, and its token. */
+    record Login(String user, String token) {}
 
     /** Creates an authenticator for the users in {@code replica}, which must verify the same {@code tokens}. */
     public Authenticator(Replica replica, Tokens tokens, PasswordHasher passwords) {
@@ -48,29 +51,38 @@ public final class Authenticator {
      *     {@link RejectedExecutionException} if the host's queue is full, or with a {@link ReplicaException}
      */
     public CompletionStage<String> authenticate(Caller caller, String name, String password) {
-        if (AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())) {
-            // Fails at once, because the memory of a waiting request is not available to other clients.
-            return replica.written(
-                    caller,
-                    AuthenticateRequest.getDefaultInstance(),
-                    replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> {
-                        throw new AuthException(
-                                store.accounts().isEnabled() ? KvError.AUTH_FAILED : KvError.AUTH_NOT_ENABLED);
-                    }));
-        }
-        CompletionStage<String> token = replica.read(
+        // A login brings credentials, so the anonymous role of its protocol does not apply.
+        Caller named = new ForwardingCaller(caller) {
+            @Override
+            public @Nullable Protocol protocol() {
+                return null;
+            }
+        };
+        CompletionStage<Login> login = AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())
+                ? replica.auditLogin(named, "", "", refuse(named))
+                : replica.auditLogin(named, name, password, check(named, name, password));
+        return login.thenApply(Login::token);
+    }
+
+    /** Fails at once, because the memory of a waiting request is not available to other clients. */
+    private CompletionStage<Login> refuse(Caller caller) {
+        return replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> {
+            throw new AuthException(store.accounts().isEnabled() ? KvError.AUTH_FAILED : KvError.AUTH_NOT_ENABLED);
+        });
+    }
+
+    private CompletionStage<Login> check(Caller caller, String name, String password) {
+        return replica.read(
                         caller,
                         Need.NOTHING,
                         Freshness.LINEARIZABLE,
                         Length.SHORT,
                         store -> findUser(store.accounts(), name, password))
                 .thenCompose(found -> found.isApiToken
-                        ? CompletableFuture.completedFuture(password)
+                        ? CompletableFuture.completedFuture(new Login(ApiTokens.userOf(found.user), password))
                         : passwords
                                 .verify(hostOf(caller), caller::hasGivenUp, password, found.user.getPassword())
-                                .thenApply(matches -> issueToken(found, matches)));
-        return replica.written(
-                caller, AuthenticateRequest.newBuilder().setName(name).build(), token);
+                                .thenApply(matches -> new Login(name, issueToken(found, matches))));
     }
 
     /** Hashes a new password, in the same queue as the caller's attempts to authenticate. */

@@ -169,6 +169,17 @@ final class Authorizer {
         }
     }
 
+    /** The name of a login for reports. An API token appears by its name, also if it was sent as the user name. */
+    String loginName(String name, String password) {
+        Accounts accounts = store.accounts();
+        User inPassword = ApiTokens.find(password, accounts);
+        User apiToken = inPassword == null ? ApiTokens.find(name, accounts) : inPassword;
+        if (apiToken != null) {
+            return apiToken.getName().toStringUtf8();
+        }
+        return ApiTokens.hasUsualForm(name) && accounts.user(name) == null ? "[redacted]" : name;
+    }
+
     /**
      * Returns the origin of a write, which includes its user.
      *

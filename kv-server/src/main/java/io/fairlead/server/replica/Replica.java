@@ -732,7 +732,13 @@ public final class Replica implements AutoCloseable {
                         () -> prepareToLeave().thenCompose(any -> translateFailure(members.moveLeader(target)))));
     }
 
-    /** Audits a request that is processed elsewhere, such as authentication, with its outcome. */
+    /** Audits a login with its outcome. The password only serves to identify an API token. */
+    CompletionStage<Authenticator.Login> auditLogin(
+            Caller caller, String name, String password, CompletionStage<Authenticator.Login> pending) {
+        return auditRecorder.recordLogin(caller, name, password, pending);
+    }
+
+    /** Audits a request that is processed elsewhere, with its outcome. */
     public <T> CompletionStage<T> written(Caller caller, MessageLite request, CompletionStage<T> pending) {
         return auditRecorder.recordWrite(caller, request, pending);
     }

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
+import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.proto.AuthEnableRequest;
 import io.fairlead.kv.proto.AuthEnableResponse;
 import io.fairlead.kv.proto.AuthUserAddRequest;
@@ -146,6 +147,20 @@ class AuditTest {
             this.request = request;
             this.response = response;
         }
+    }
+
+    @Test
+    void the_writes_of_the_server_itself_are_marked() throws Exception {
+        try (TestMember member = new TestMember("--audit-log-path=" + file())) {
+            PutRequest put = PutRequest.newBuilder().setKey(utf8("a")).build();
+            member.replica()
+                    .write(Caller.SERVER, KvCommand.Kind.PUT, put)
+                    .toCompletableFuture()
+                    .join();
+        }
+
+        assertThat(lines()).extracting(AuditTest::summary).containsExactly("internal [\"put a\"] ok");
+        assertThat(lines().get(0).get("user").getAsString()).isEqualTo("fairlead:server");
     }
 
     @Test

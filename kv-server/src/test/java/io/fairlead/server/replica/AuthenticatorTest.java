@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.Teams;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.BasicAuthenticator;
+import io.fairlead.server.common.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,5 +79,40 @@ class AuthenticatorTest {
                 .noneMatch(line -> line.contains("mistyped"))
                 .filteredOn(line -> line.contains("authentication failed"))
                 .hasSize(10);
+    }
+
+    @Test
+    void a_login_is_audited_with_its_user_or_token_and_never_as_anonymous() throws Exception {
+        Path audit = directory.resolve("audit.log");
+        String token;
+        try (TestMember member = new TestMember("--audit-log-path=" + audit, "--bcrypt-cost=4")) {
+            HttpTester http = new HttpTester(member.port());
+            Teams teams = Teams.enable(http).user("ann");
+            List.of("etcd", "http", "nacos").forEach(protocol -> teams.anonymous(protocol, "ann"));
+            token = teams.token("ci", "ann");
+
+            etcd(http, "ann", "ann");
+            etcd(http, "ann", "mistyped");
+            etcd(http, "root", token);
+            basic(http, "ann:mistyped");
+            basic(http, token + ":");
+            nacos(http, "ann", "mistyped");
+            nacos(http, "any", token);
+        }
+
+        List<String> lines = Files.readAllLines(audit);
+        assertThat(lines).noneMatch(line -> line.contains(token));
+        assertThat(lines.subList(lines.size() - 7, lines.size()))
+                .map(Json.MAPPER::readTree)
+                .map(line -> line.get("user").asText() + "/"
+                        + line.get("objects").get(0).asText())
+                .containsExactly(
+                        "ann/user ann",
+                        "/user ann",
+                        "ann/user token:ci",
+                        "/user ann",
+                        "/user token:ci",
+                        "/user ann",
+                        "ann/user token:ci");
     }
 }
