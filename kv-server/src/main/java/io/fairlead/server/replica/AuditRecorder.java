@@ -84,6 +84,11 @@ final class AuditRecorder {
             }
 
             @Override
+            public boolean isEnforced() {
+                return rights.isEnforced();
+            }
+
+            @Override
             public long revision() {
                 return rights.revision();
             }

@@ -258,6 +258,11 @@ final class Authorizer {
         }
 
         @Override
+        public boolean isEnforced() {
+            return store.accounts().isEnabled();
+        }
+
+        @Override
         public long revision() {
             AuthState state = store.accounts().state();
             return state.getRevision() << 2

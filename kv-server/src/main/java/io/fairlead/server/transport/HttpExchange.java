@@ -201,6 +201,7 @@ final class HttpExchange {
             try {
                 waitAccount.reserve(0);
             } catch (LimitExceededException e) {
+                caller.cancel(); // Closes the watch that the route has opened for the stream.
                 fail(e);
                 return;
             }

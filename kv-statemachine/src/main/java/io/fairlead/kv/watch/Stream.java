@@ -153,6 +153,7 @@ final class Stream implements WatchStream {
         Watcher watcher = new Watcher(this, loop.group(spec), id, place, spec.reportsProgress());
         watcher.group.add(watcher);
         watchers.put(id, watcher);
+        loop.rightsCheck().add(this);
         counters().addWatchers(1);
         StoreState now = loop.state(); // the applier knows of the group, so what is newer will be handed over
         newestSent = Math.max(newestSent, now.revision());
@@ -293,9 +294,7 @@ final class Stream implements WatchStream {
     }
 
     void changed(Watcher watcher, WatchEvents events, int count) {
-        if (rights.revision() != rightsRevision) {
-            askAgain();
-        }
+        checkRights();
         if (watcher.state() == Watcher.State.ENDED) {
             return;
         }
@@ -309,8 +308,12 @@ final class Stream implements WatchStream {
      * Ends the watchers that are not allowed any more. They hear nothing from here on, but leave their groups later: others
      * of these are being told.
      */
-    private void askAgain() {
-        rightsRevision = rights.revision();
+    void checkRights() {
+        long revision = rights.revision();
+        if (revision == rightsRevision || closed.get()) {
+            return;
+        }
+        rightsRevision = revision;
         for (Watcher watcher : List.copyOf(watchers.values())) {
             Optional<KvError> refusal = rights.refusal(watcher.group.range());
             if (refusal.isPresent()) {
@@ -360,6 +363,7 @@ final class Stream implements WatchStream {
 
     /** Removes the watchers in steps: others need not wait for many of them. */
     private void removeSome() {
+        loop.rightsCheck().remove(this);
         requests.clear();
         stalled.clear();
         if (progressTimer != null) {

@@ -28,6 +28,7 @@ final class WatchLoop {
     private final Backlog backlog;
     private final Limits limits;
     private final RecentChanges recent;
+    private final RightsCheck rightsCheck;
     private final List<Group> concerned = new ArrayList<>();
     private final Set<Stream> awaitingProgress = new LinkedHashSet<>();
     private long taken;
@@ -37,11 +38,16 @@ final class WatchLoop {
         this.feed = feed;
         this.limits = limits;
         recent = new RecentChanges(limits);
+        rightsCheck = new RightsCheck(worker);
         backlog = new Backlog(this, worker, disk, views, limits);
     }
 
     Worker worker() {
         return worker;
+    }
+
+    RightsCheck rightsCheck() {
+        return rightsCheck;
     }
 
     RangeIndex index() {

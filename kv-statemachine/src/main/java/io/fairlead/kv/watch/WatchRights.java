@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The watch permissions of a stream's client. They are checked for every new watcher. After permissions have changed,
- * they are checked again before an existing watcher receives its next event.
+ * they are checked again within a second, and before an existing watcher receives its next event.
  *
  * <p><b>Threads:</b> called on the watch worker thread.
  */
@@ -32,6 +32,11 @@ public interface WatchRights {
     /** {@return the address of the client, for display; empty for the server's own streams} */
     default String address() {
         return "";
+    }
+
+    /** Returns false while authentication is disabled. The result must be the same for all streams of a store. */
+    default boolean isEnforced() {
+        return true;
     }
 
     /** Returns a number that changes whenever the permissions of any user may have changed. */

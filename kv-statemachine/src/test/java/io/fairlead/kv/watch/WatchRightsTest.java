@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Who may watch what, while that changes. */
 class WatchRightsTest {
+    private static final long SECOND = 1_000_000_000;
+
     @TempDir
     Path directory;
 
@@ -96,6 +98,35 @@ class WatchRightsTest {
         store.put("b", "2");
         assertThat(heard()).containsExactly("1: 3+b=2 at 3");
         assertThat(store.counts().watchers()).isEqualTo(1);
+    }
+
+    @Test
+    void an_idle_watcher_ends_within_a_second_of_losing_its_permission() {
+        watch("a");
+        watch("b");
+        workers.pass(5 * SECOND);
+        assertThat(heard()).containsExactly("created 0 at 1", "created 1 at 1");
+
+        rights.become("a");
+        workers.pass(SECOND);
+
+        assertThat(heard()).containsExactly("ended 0 PERMISSION_DENIED at 1");
+        assertThat(store.counts().watchers()).isEqualTo(1);
+    }
+
+    @Test
+    void idle_watchers_are_checked_again_after_a_time_without_streams() {
+        watch("a");
+        stream.close();
+        workers.pass(SECOND);
+        stream = store.open(watch, rights);
+        watch("a");
+        heard();
+
+        rights.become("a");
+        workers.pass(SECOND);
+
+        assertThat(heard()).containsExactly("ended 0 PERMISSION_DENIED at 1");
     }
 
     @Test

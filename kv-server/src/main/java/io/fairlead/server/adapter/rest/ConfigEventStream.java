@@ -2,7 +2,6 @@ package io.fairlead.server.adapter.rest;
 
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.api.http.BodySource;
-import io.fairlead.server.api.http.EventSink;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.ConfigCenter;
@@ -10,6 +9,7 @@ import io.fairlead.server.service.configcenter.ConfigListener;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Streams document changes as server-sent events. Event IDs are revisions, so a client that reconnects with its last ID
@@ -18,19 +18,18 @@ import java.util.List;
  * <p><b>Threads:</b> callbacks run on the watch thread.
  */
 final class ConfigEventStream implements ConfigListener {
-    private final EventSink sink;
+    private final PendingEventStream sink;
 
-    private ConfigEventStream(EventSink sink) {
+    private ConfigEventStream(PendingEventStream sink) {
         this.sink = sink;
     }
 
     /** Returns a response that streams all changes after a revision. */
-    static WebResponse streamAfter(long revision, ConfigCenter center, Caller caller, DocumentScope scope) {
-        return WebResponse.events(sink -> {
-            WatchStream watch = center.watch(caller, scope, revision, new ConfigEventStream(sink));
-            sink.whenReady(watch::resume);
-            watch.resume(); // It may have become ready in between.
-        });
+    static CompletionStage<WebResponse> streamAfter(
+            long revision, ConfigCenter center, Caller caller, DocumentScope scope) {
+        PendingEventStream sink = new PendingEventStream(caller);
+        WatchStream watch = center.watch(caller, scope, revision, new ConfigEventStream(sink));
+        return sink.response(watch::resume, watch::close);
     }
 
     @Override
@@ -40,6 +39,7 @@ final class ConfigEventStream implements ConfigListener {
 
     @Override
     public void onStart(long revision, boolean hasGap) {
+        sink.start();
         sink.send("event: " + (hasGap ? "reset" : "ready") + "\nid: " + revision + "\ndata: {\"revision\":" + revision
                 + "}\n\n");
     }
@@ -63,7 +63,8 @@ final class ConfigEventStream implements ConfigListener {
 
     @Override
     public void onEnd(RuntimeException cause) {
-        sink.send("event: end\ndata: " + ConfigJson.object().put("error", String.valueOf(cause.getMessage())) + "\n\n");
-        sink.end();
+        sink.fail(
+                cause,
+                "event: end\ndata: " + ConfigJson.object().put("error", String.valueOf(cause.getMessage())) + "\n\n");
     }
 }

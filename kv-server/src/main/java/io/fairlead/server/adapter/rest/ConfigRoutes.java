@@ -235,7 +235,7 @@ public final class ConfigRoutes {
         long after = request.query().number("after", -1, 0, Long.MAX_VALUE);
         long lastEventId = request.headers().number("last-event-id", after, 0, Long.MAX_VALUE);
         return center.revision(caller, scope)
-                .thenApply(now -> ConfigEventStream.streamAfter(
+                .thenCompose(now -> ConfigEventStream.streamAfter(
                         lastEventId < 0 ? now : lastEventId > now ? 0 : lastEventId, center, caller, scope));
     }
 }

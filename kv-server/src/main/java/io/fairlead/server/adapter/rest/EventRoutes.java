@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.api.http.BodySource;
-import io.fairlead.server.api.http.EventSink;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
@@ -85,11 +84,11 @@ final class EventRoutes {
         boolean isStream = accept != null && accept.contains(WebResponse.EVENTS);
         String last = request.headers().get("last-event-id");
         if (isStream && last != null && !last.isBlank()) {
-            return stream(request, range, revisionAfter(last)).toFuture();
+            return stream(request, range, revisionAfter(last));
         }
         if (request.query().find("from").isEmpty()) {
             return isStream
-                    ? stream(request, range, 0).toFuture()
+                    ? stream(request, range, 0)
                     : CompletableFuture.failedFuture(new WebException(
                             400,
                             "missing parameter 'from': add a revision, a timestamp or a duration such as"
@@ -104,9 +103,7 @@ final class EventRoutes {
                                     request.query().find("from").orElseThrow())
                             ? wanted
                             : Math.max(wanted, oldest);
-                    return isStream
-                            ? stream(request, range, from).toFuture()
-                            : list(request, range, from, from > wanted);
+                    return isStream ? stream(request, range, from) : list(request, range, from, from > wanted);
                 }));
     }
 
@@ -137,21 +134,24 @@ final class EventRoutes {
         });
     }
 
-    private WebResponse stream(WebRequest request, KeyRange range, long from) {
-        return WebResponse.events(sink -> {
-            RegistryEventStream eventStream = namesService(request)
-                    ? registry.watch(request.caller(), range, from, new SseWriter(sink))
-                    : registry.watchReadable(request.caller(), range, from, new SseWriter(sink));
-            sink.whenReady(eventStream::resume);
-            request.caller().whenGivenUp(eventStream::close);
-        });
+    private CompletionStage<WebResponse> stream(WebRequest request, KeyRange range, long from) {
+        PendingEventStream sink = new PendingEventStream(request.caller());
+        RegistryEventStream events = namesService(request)
+                ? registry.watch(request.caller(), range, from, new SseWriter(sink))
+                : registry.watchReadable(request.caller(), range, from, new SseWriter(sink));
+        return sink.response(events::resume, events::close);
     }
 
     /** Writes server-sent events. A client that reconnects sends the last id it received, and misses no event. */
-    private record SseWriter(EventSink sink) implements RegistryEventStream.Listener {
+    private record SseWriter(PendingEventStream sink) implements RegistryEventStream.Listener {
         @Override
         public boolean isReady() {
             return sink.isReady();
+        }
+
+        @Override
+        public void onStart() {
+            sink.start();
         }
 
         @Override
@@ -177,10 +177,11 @@ final class EventRoutes {
 
         @Override
         public void onError(RuntimeException cause) {
-            sink.send("event: error\ndata: "
-                    + new String(WebErrors.of(cause).content().plain(), StandardCharsets.UTF_8).strip()
-                    + "\n\n");
-            sink.end();
+            sink.fail(
+                    cause,
+                    "event: error\ndata: "
+                            + new String(WebErrors.of(cause).content().plain(), StandardCharsets.UTF_8).strip()
+                            + "\n\n");
         }
     }
 

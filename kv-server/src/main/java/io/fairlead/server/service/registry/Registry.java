@@ -47,7 +47,6 @@ public final class Registry {
     private final ConnectionCountStore connectionCounts;
     private final LoadBalancer loadBalancer;
     private final Clock clock;
-    private final Worker worker;
     private final RegistryEventStream.LastBatch parsedEvents = new RegistryEventStream.LastBatch();
 
     /**
@@ -67,7 +66,6 @@ public final class Registry {
             SelfPreservation selfPreservation) {
         this.replica = replica;
         this.clock = clock;
-        this.worker = worker;
         this.cache = new RegistryCache(replica, clock, worker, selfPreservation);
         this.writer = new InstanceWriter(replica, cache, minTtlSeconds, worker::execute);
         this.heartbeats = new HeartbeatBatcher(replica, worker);
@@ -499,7 +497,7 @@ public final class Registry {
     public RegistryEventStream watch(
             Caller caller, KeyRange range, long fromRevision, RegistryEventStream.Listener listener) {
         return new RegistryEventStream(
-                replica, worker, parsedEvents, caller, Need.reading(range), range, fromRevision, listener);
+                replica, parsedEvents, caller, Need.reading(range), range, fromRevision, listener);
     }
 
     /**
@@ -511,7 +509,7 @@ public final class Registry {
         Need need = replica.rights(caller).mayReadAny(range)
                 ? (rights, attached) -> rights.mayReadAny(range)
                 : Need.listing(range);
-        return new RegistryEventStream(replica, worker, parsedEvents, caller, need, range, fromRevision, listener);
+        return new RegistryEventStream(replica, parsedEvents, caller, need, range, fromRevision, listener);
     }
 
     /**

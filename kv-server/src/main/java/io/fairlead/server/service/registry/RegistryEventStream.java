@@ -8,7 +8,6 @@ import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
-import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -27,22 +26,20 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the listener is called on the watch thread; the methods may be called on any.
  */
 public final class RegistryEventStream implements AutoCloseable {
-    private static final long CHECK_NANOS = 1_000_000_000;
-
     private final Replica replica;
-    private final Worker worker;
     private final Caller owner;
     private final KeyRange range;
-    private final Need need;
     private final LastBatch lastBatch;
     private final Listener listener;
     private final WatchStream stream;
-    private volatile boolean hasEnded;
 
     /** Receives the events. Must not block. */
     public interface Listener {
         /** Whether the listener can accept more events. If not, delivery pauses until {@link RegistryEventStream#resume}. */
         boolean isReady();
+
+        /** Called when the stream has passed the checks of permissions and limits, before any event. */
+        void onStart();
 
         /** Receives events in revision order. */
         void onEvents(List<RegistryEvent> events);
@@ -59,7 +56,6 @@ public final class RegistryEventStream implements AutoCloseable {
 
     RegistryEventStream(
             Replica replica,
-            Worker worker,
             LastBatch lastBatch,
             Caller caller,
             Need need,
@@ -67,31 +63,12 @@ public final class RegistryEventStream implements AutoCloseable {
             long fromRevision,
             Listener listener) {
         this.replica = replica;
-        this.worker = worker;
         this.owner = replica.ownerOf(caller);
         this.range = range;
-        this.need = need;
         this.lastBatch = lastBatch;
         this.listener = listener;
         this.stream = replica.watch(owner, any -> need, new WatchForwarder());
         stream.create(new WatchSpec(range, fromRevision, true, true, true, 0, false));
-    }
-
-    /** The watch checks permissions only before an event, but an idle stream must also end with its owner. */
-    private void scheduleCheck(long watchId) {
-        WeakReference<RegistryEventStream> weak = new WeakReference<>(this); // A timer must not keep a closed stream.
-        worker.schedule(CHECK_NANOS, () -> check(weak.get(), watchId));
-    }
-
-    private static void check(@Nullable RegistryEventStream events, long watchId) {
-        if (events == null || events.hasEnded) {
-            return;
-        }
-        if (events.replica.allows(events.owner, events.need)) {
-            events.scheduleCheck(watchId);
-        } else {
-            events.stream.cancel(watchId);
-        }
     }
 
     /** Resumes delivery after the listener has become ready again. */
@@ -101,7 +78,6 @@ public final class RegistryEventStream implements AutoCloseable {
 
     @Override
     public void close() {
-        hasEnded = true;
         stream.close();
     }
 
@@ -151,17 +127,21 @@ public final class RegistryEventStream implements AutoCloseable {
 
         @Override
         public void tooMany(String limit, long revision) {
-            end(KvError.LIMIT_EXCEEDED);
+            end(RefusedException.of(KvError.LIMIT_EXCEEDED, limit));
         }
 
         private void end(KvError reason) {
-            hasEnded = true;
-            listener.onError(RefusedException.of(reason));
+            end(RefusedException.of(reason));
+        }
+
+        private void end(RefusedException reason) {
+            stream.close();
+            listener.onError(reason);
         }
 
         @Override
         public void created(long watchId, long revision) {
-            scheduleCheck(watchId);
+            listener.onStart();
         }
 
         @Override
@@ -171,10 +151,7 @@ public final class RegistryEventStream implements AutoCloseable {
 
         @Override
         public void cancelled(long watchId, long revision) {
-            end(
-                    replica.user(owner).isEmpty()
-                            ? KvError.INVALID_AUTH_TOKEN
-                            : replica.rights(owner).denial());
+            // This watch is never canceled by ID.
         }
 
         @Override
@@ -182,7 +159,8 @@ public final class RegistryEventStream implements AutoCloseable {
     }
 
     private long timeOf(long revision) {
-        @Nullable Long time = replica.read(
+        @Nullable
+        Long time = replica.read(
                         Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> store.timeOf(revision))
                 .toCompletableFuture()
                 .getNow(0L);

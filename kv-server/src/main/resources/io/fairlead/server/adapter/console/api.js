@@ -119,7 +119,7 @@ export async function follow(address, signal, onEvent) {
         onEvent(event);
       }
     } catch (problem) {
-      if (problem.status > 0 && problem.status < 500) {
+      if (problem.status > 0 && problem.status < 500 && problem.status !== 429) {
         break;
       }
     }

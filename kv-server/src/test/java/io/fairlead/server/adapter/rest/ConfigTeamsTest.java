@@ -195,7 +195,6 @@ class ConfigTeamsTest {
             assertThat(events.next().json().get("document").asText()).isEqualTo("b");
 
             teams.call("POST", "/v3/auth/user/revoke", membership.formatted("second"));
-            publish("b?namespace=live", "3");
             assertThat(events.next().kind()).isEqualTo("end");
         }
     }
@@ -214,8 +213,40 @@ class ConfigTeamsTest {
         assertThat(get("poller", poll).status()).isEqualTo(429);
 
         teams.call("DELETE", "/auth/v1/tokens/poller", "");
-        publish("polled", "2");
         assertThat(waiting.get(1, TimeUnit.MINUTES).status()).isEqualTo(401);
+    }
+
+    @Test
+    void event_streams_over_the_watch_limit_get_429_until_a_revoked_token_frees_its_slot() throws Exception {
+        user("limited", "read document idle", "read service idle");
+        teams.call("POST", "/v3/kv/put", keyValue("@sys/limits/user/limited", "watches=1"));
+        String token = teams.token("limited-second", "limited");
+        String[] headers = {"Authorization", "Bearer " + token, "Accept", "text/event-stream"};
+        try (Events events = http.events(DOCUMENTS + "idle/events", header("limited"))) {
+            for (String path : List.of(DOCUMENTS + "idle/events", "/config/v1/events", "/registry/v1/events")) {
+                Answer refused = http.send("GET", path, "", headers);
+                assertThat(refused.status()).as(path).isEqualTo(429);
+                assertThat(refused.body()).contains("limited", "watches");
+            }
+
+            teams.call("DELETE", "/auth/v1/tokens/limited", "");
+            assertThat(events.next().kind()).isEqualTo("ready");
+            assertThat(events.next().kind()).isEqualTo("end");
+        }
+        try (Events events = http.events("/config/v1/events", Teams.bearer(token))) {
+            assertThat(events.next().kind()).isEqualTo("ready");
+        }
+    }
+
+    @Test
+    void a_stream_asks_for_credentials_when_its_anonymous_role_is_removed() throws Exception {
+        teams.role("visitors", "read service idle").anonymous("http", "visitors");
+        try (Events events = http.events("/registry/v1/events")) {
+            teams.call("DELETE", "/auth/v1/anonymous/http", "");
+
+            assertThat(events.next().data().strip())
+                    .isEqualTo(http.send("GET", "/registry/v1/services").body().strip());
+        }
     }
 
     @Test
