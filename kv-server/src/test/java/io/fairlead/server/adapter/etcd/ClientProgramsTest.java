@@ -73,7 +73,11 @@ class ClientProgramsTest {
                 ClientProgram.works(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version")),
                 "etcdctl is not installed: apt-get install etcd-client");
         keepsServicesLocksAndElectionsWhenTheLeaderDies(cluster(), role -> switch (role.get(0)) {
-            case "watch" -> List.of("etcdctl", "watch", "--prefix", role.get(1));
+            // As with etcd, the watch ends with code 5 if it meets a member that has no leader. It then starts over.
+            case "watch" -> List.of("sh", "-c", """
+                        start=$(etcdctl get "$0" -w fields | sed -n 's/^"Revision" : //p')
+                        while etcdctl watch --prefix --rev=$((start + 1)) "$0"; [ $? = 5 ]; do :; done
+                        """, role.get(1));
             case "serve" -> List.of("sh", "-c", """
                         lease=$(etcdctl lease grant %d | cut -d ' ' -f 2)
                         etcdctl put --lease="$lease" "$0" "$1"
