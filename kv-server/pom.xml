@@ -165,5 +165,30 @@
         <test>io/fairlead/server/adapter/etcd/conformance/*Test,!InstalledEtcdTest</test>
       </properties>
     </profile>
+    <profile>
+      <!-- A test that asserts response times must not share the processors with other tests. -->
+      <id>extended</id>
+      <properties>
+        <excludedGroups>alone</excludedGroups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>alone</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>alone</groups>
+                  <excludedGroups>none()</excludedGroups>
+                  <forkCount>1</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No request ends a member with a 256 MB heap, or keeps it from serving others. */
 @Tag("extended")
+@Tag("alone")
 class HostileRequestsTest {
     /** Root could disable authentication or change the membership with these, so they get no credentials. */
     private static final Pattern ANONYMOUS_ONLY = Pattern.compile(
