@@ -252,7 +252,7 @@ public final class FuzzedMember {
 
         @Override
         public boolean hasGivenUp() {
-            return false;
+            return hasWaited;
         }
 
         @Override
