@@ -159,8 +159,7 @@ public final class RegistryEventStream implements AutoCloseable {
     }
 
     private long timeOf(long revision) {
-        @Nullable
-        Long time = replica.read(
+        @Nullable Long time = replica.read(
                         Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> store.timeOf(revision))
                 .toCompletableFuture()
                 .getNow(0L);

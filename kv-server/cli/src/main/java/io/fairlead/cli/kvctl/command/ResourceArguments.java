@@ -26,15 +26,13 @@ final class ResourceArguments {
             names = "--namespace",
             paramLabel = "NAMESPACE",
             description = "The namespace of a group, service or document. Default: public.")
-    @Nullable
-    String namespace;
+    @Nullable String namespace;
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
             description = "The group of a service or document. Default: DEFAULT_GROUP.")
-    @Nullable
-    String group;
+    @Nullable String group;
 
     @Option(names = "--prefix", description = "Select all resources whose name starts with NAME.")
     boolean isPrefix;

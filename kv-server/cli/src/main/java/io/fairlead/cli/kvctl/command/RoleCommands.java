@@ -123,8 +123,7 @@ public final class RoleCommands {
                             paramLabel = "NAME",
                             hideParamSyntax = true,
                             description = ResourceArguments.NAME)
-                    @Nullable
-                    List<String> names,
+                    @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
         ObjectNode request = resource.toJson(type, names, "grant-permission", session.terminal());
         AccessApi api = new AccessApi(session);
@@ -146,8 +145,7 @@ public final class RoleCommands {
                             paramLabel = "NAME",
                             hideParamSyntax = true,
                             description = ResourceArguments.NAME)
-                    @Nullable
-                    List<String> names,
+                    @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
         if (type.equals("read") || type.equals("write")) {
             throw new CommandException(
@@ -209,8 +207,7 @@ public final class RoleCommands {
             @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range if END is given.")
                     String key,
             @Parameters(paramLabel = "END", arity = "0..1", description = "The end of the key range (exclusive).")
-                    @Nullable
-                    String end,
+                    @Nullable String end,
             @Option(names = "--prefix", description = "Select all keys that have KEY as their prefix.") boolean prefix,
             @Option(
                             names = "--from-key",
@@ -256,8 +253,7 @@ public final class RoleCommands {
             @Parameters(paramLabel = "KEY", description = "The key, or the first key of the range if END is given.")
                     String key,
             @Parameters(paramLabel = "END", arity = "0..1", description = "The end of the key range (exclusive).")
-                    @Nullable
-                    String end,
+                    @Nullable String end,
             @Option(names = "--prefix", description = "Select all keys that have KEY as their prefix.") boolean prefix,
             @Option(
                             names = "--from-key",
