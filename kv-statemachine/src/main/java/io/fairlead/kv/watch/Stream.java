@@ -127,8 +127,18 @@ final class Stream implements WatchStream {
         stalled.removeIf(watcher -> watcher.state() == Watcher.State.ENDED); // Their keys are no longer accounted for.
 
         if (!stalled.isEmpty() && isReady()) {
-            List<Watcher> resumed = new ArrayList<>(stalled);
+            List<Watcher> waiting = new ArrayList<>(stalled);
             stalled.clear();
+            List<Watcher> resumed = new ArrayList<>();
+            for (Watcher watcher : waiting) {
+                if (watcher.overtakenAt == 0) {
+                    resumed.add(watcher);
+                } else {
+                    // Reading the history again would notice a compaction, but not the revisions lost in a restore.
+                    loop.overtaken(
+                            watcher, Math.max(watcher.overtakenAt, loop.state().compactedRevision()));
+                }
+            }
             loop.goOn(resumed);
         }
     }
@@ -334,6 +344,7 @@ final class Stream implements WatchStream {
             tell(hearer -> hearer.compacted(watcher.id, compactedRevision));
             checkPendingProgress();
         } else {
+            watcher.overtakenAt = compactedRevision;
             stall(watcher);
         }
     }

@@ -30,6 +30,9 @@ final class Watcher {
 
     @Nullable Watcher next;
 
+    /** The compacted revision to report when its stream is ready again; 0 if there is none. */
+    long overtakenAt;
+
     private State state = State.LIVE;
     private long main;
     private int sub;
