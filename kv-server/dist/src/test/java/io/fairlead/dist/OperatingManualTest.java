@@ -83,7 +83,7 @@ class OperatingManualTest {
         assertThat(printed.substring(printed.indexOf("Role orders created")))
                 .doesNotContain("Error:")
                 .containsSubsequence(
-                        "write, service, orders-*",
+                        "write service 'orders-*'",
                         "Authentication Enabled",
                         "\"host\":\"10.1.0.7\"",
                         "\"version\":",

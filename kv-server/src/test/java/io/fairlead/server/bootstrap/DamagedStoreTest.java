@@ -121,8 +121,17 @@ class DamagedStoreTest {
         cluster.start(1);
 
         put("after");
-        awaitAll("after");
-        assertThat(cluster.logFile(1)).content().contains("resynchronizing the store from peers");
+        // The file is rewritten in the background, and the member notices the failure at its next write.
+        try (Client client = cluster.client(0)) {
+            Awaitility.await("the member notices the damage")
+                    .atMost(Duration.ofSeconds(90))
+                    .until(() -> {
+                        client.getKVClient().put(bytes("write"), bytes("")).get(60, TimeUnit.SECONDS);
+                        return Files.readString(cluster.logFile(1)).contains("resynchronizing the store from peers");
+                    });
+        }
+        put("refilled");
+        awaitAll("refilled");
         assertThat(cluster.stop(1)).isZero();
     }
 
