@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,6 +85,25 @@ class AccessCommandsTest {
                         "write service 'orders-*' --namespace prod --group DEFAULT_GROUP\nread etcd keys [k/, k0)\n");
         output("role revoke a/b+c service orders-* --namespace prod");
         assertThat(output("role grants a/b+c -w json")).startsWith("{\"role\":\"a/b+c\",\"grants\":[],");
+    }
+
+    @Test
+    void grant_and_revoke_also_abbreviate_the_commands_for_keys() {
+        teams.role("keys");
+
+        output("role grant keys read foo");
+        output("role grant keys readwrite --prefix k/");
+        output("role grant keys write /a /b");
+        output("role grant keys read z --from-key");
+        assertThat(output("role grants keys").lines())
+                .containsExactly(
+                        "write etcd keys [/a, /b)",
+                        "read etcd keys foo",
+                        "readwrite etcd keys [k/, k0)",
+                        "read etcd keys [z, <open ended>");
+
+        List.of("foo", "--prefix k/", "/a /b", "z --from-key").forEach(keys -> output("role revoke keys " + keys));
+        assertThat(output("role grants keys")).doesNotContain("etcd keys");
     }
 
     @Test
@@ -165,7 +185,9 @@ class AccessCommandsTest {
             value = {
                 "role grant reader read service a.txt b.txt | put the name in quotes",
                 "role grant reader read service pom.xml --namespace * | is also a file here",
-                "role grant reader read /key | role grant-permission",
+                "role grant reader read documents orders | role grant-permission",
+                "role grant reader read /key --namespace prod | role grant-permission",
+                "role grant reader read service a --from-key | only to etcd keys",
                 "role grant reader read service | NAME of the service is missing",
                 "role grant reader fly service a | must be read or write",
                 "role grant nobody read service a | the role does not exist",

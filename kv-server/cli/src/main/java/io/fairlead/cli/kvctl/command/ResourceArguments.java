@@ -37,6 +37,24 @@ final class ResourceArguments {
     @Option(names = "--prefix", description = "Select all resources whose name starts with NAME.")
     boolean isPrefix;
 
+    @Option(names = "--from-key", hidden = true)
+    boolean isFromKey;
+
+    /**
+     * Whether the arguments are {@code KEY [END]}: as in etcdctl, the command then abbreviates the one for keys. A word
+     * that is followed by a name is taken for a misspelled type, because as a range it could grant far too many keys.
+     */
+    boolean selectsKeys(String type, @Nullable List<String> names) {
+        return namespace == null
+                && group == null
+                && !labels().contains(type.toLowerCase(Locale.ROOT))
+                && (names == null || (names.size() == 1 && !type.matches("[A-Za-z_-]+")));
+    }
+
+    private static List<String> labels() {
+        return Arrays.stream(ResourceType.values()).map(ResourceType::label).toList();
+    }
+
     /**
      * Returns the fields of the resource.
      *
@@ -51,13 +69,15 @@ final class ResourceArguments {
                             + QUOTE);
         }
         String label = type.toLowerCase(Locale.ROOT);
-        List<String> labels =
-                Arrays.stream(ResourceType.values()).map(ResourceType::label).toList();
+        List<String> labels = labels();
         if (!labels.contains(label)) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,
                     "invalid resource type '" + type + "': use " + String.join(", ", labels)
                             + "\n  for etcd keys, use 'kvctl role " + keyCommand + "'");
+        }
+        if (isFromKey) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "--from-key applies only to etcd keys");
         }
         if (names == null || names.isEmpty()) {
             throw new CommandException(

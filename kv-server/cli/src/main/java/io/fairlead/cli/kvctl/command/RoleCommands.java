@@ -125,6 +125,11 @@ public final class RoleCommands {
                             description = ResourceArguments.NAME)
                     @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
+        if (resource.selectsKeys(type, names)) {
+            grantPermission(
+                    role, access, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
+            return;
+        }
         ObjectNode request = resource.toJson(type, names, "grant-permission", session.terminal());
         AccessApi api = new AccessApi(session);
         JsonNode grant = api.change("POST", grantsOf(role), request.put("access", access));
@@ -147,6 +152,10 @@ public final class RoleCommands {
                             description = ResourceArguments.NAME)
                     @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
+        if (resource.selectsKeys(type, names)) {
+            revokePermission(role, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
+            return;
+        }
         if (type.equals("read") || type.equals("write")) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,
