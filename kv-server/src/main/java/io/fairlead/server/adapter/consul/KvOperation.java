@@ -46,6 +46,11 @@ record KvOperation(String verb, String key, ByteString value, long flags, long i
         return verb.equals("delete-tree");
     }
 
+    /** Whether the operation deletes without a condition, so that its result says nothing about what was stored. */
+    boolean onlyDeletes() {
+        return verb.equals("delete") || deletesTree();
+    }
+
     /** Whether the operation can add data without releasing a lock. */
     boolean addsData() {
         return verb.equals("set") || verb.equals("cas") || verb.equals("lock");

@@ -106,7 +106,7 @@ final class KvTxnExecutor {
 
     /**
      * The permissions that the operations require on their keys; none on companion records. A write also needs read
-     * permission, because its result depends on the stored value. A tree is filtered instead of refused.
+     * permission if its result depends on the stored value. A tree is filtered instead of refused.
      */
     Need requiredPermissions(List<KvOperation> operations) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
@@ -116,6 +116,8 @@ final class KvTxnExecutor {
             if (operation.readsTree()) {
                 needs.add((rights, attached) ->
                         ranges.stream().anyMatch(range -> Need.listing(range).isMetBy(rights, attached)));
+            } else if (operation.onlyDeletes()) {
+                needs.add((rights, attached) -> ranges.stream().allMatch(rights::mayWrite));
             } else {
                 ranges.forEach(range -> needs.add(operation.isRead() ? Need.reading(range) : Need.writing(range)));
             }
@@ -189,6 +191,11 @@ final class KvTxnExecutor {
             txn.addAllSuccess(writes.txn().getSuccessList()).addAllCompare(repeatedTreesUnchanged(operations, input));
         }
         AtomicWriteRequest write = toWrite(operations, txn.build());
+        if (!input.rights.isRoot() && !replica.allows(caller, Need.of(write))) {
+            // Permission keys need read permission. A role that may only write deletes with its own permission on the
+            // companion records instead.
+            write = write.toBuilder().clearPermissionKeys().build();
+        }
         return AtomicWrites.execute(replica, effectiveCaller(caller, write, isUpgraded), write)
                 .thenApplyAsync(
                         response -> !response.getSucceeded()

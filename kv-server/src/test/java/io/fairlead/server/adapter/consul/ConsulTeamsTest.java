@@ -276,6 +276,24 @@ class ConsulTeamsTest {
     }
 
     @Test
+    void a_write_only_role_of_the_last_release_can_still_delete() {
+        permit("cleaner", "WRITE", "/kv/trash/");
+        teams.call("POST", "/v3/auth/user/grant", "{\"user\":\"cleaner\",\"role\":\"old\"}");
+        put(teams.root(), "/v1/kv/trash/a", "1");
+        put(teams.root(), "/v1/kv/trash/b/c", "1");
+
+        assertThat(http.send("DELETE", "/v1/kv/trash/a?cas=1", "", as("cleaner"))
+                        .status())
+                .isEqualTo(403);
+        assertThat(http.send("DELETE", "/v1/kv/trash/a", "", as("cleaner")).status())
+                .isEqualTo(200);
+        assertThat(http.send("DELETE", "/v1/kv/trash/b/?recurse", "", as("cleaner"))
+                        .status())
+                .isEqualTo(200);
+        assertThat(get(teams.root(), "/v1/kv/trash/?keys").status()).isEqualTo(404);
+    }
+
+    @Test
     void a_session_is_unknown_to_other_users() {
         String session = lock(as("kb"), "b/leader");
         teams.user("shares", "write consul-key b/");
