@@ -63,7 +63,7 @@ final class DirectRegistryWrites {
 
     private static Optional<String> checkAuthor(Rights rights, ChangeInfo change) {
         if (change.why().startsWith(RegistryEvent.DEREGISTRATION_PREFIX)) {
-            // The author would also be named for a later deletion, whoever makes it.
+            // The author would also be named for a later deletion by another user.
             return Optional.of("'change.why' must not begin with '" + RegistryEvent.DEREGISTRATION_PREFIX + "'");
         }
         return change.by().isEmpty() || change.isBy(rights.user())

@@ -103,7 +103,7 @@ public final class RegistrySnapshot {
         return filter == null ? shards.get(shardOf(key)).services().get(key) : filter.find(key);
     }
 
-    /** The services that have a {@linkplain DomainNameIndex#nameOf domain name}, whoever may read them. */
+    /** The services that have a {@linkplain DomainNameIndex#nameOf domain name}, regardless of permissions. */
     Stream<ServiceKey> named(String name) {
         return shards.stream().flatMap(shard -> shard.named(name));
     }
