@@ -405,7 +405,9 @@ public final class Registry {
         return replica.read(caller, need, freshness, Length.SHORT, store -> store.currentRevision())
                 .thenCompose(revision -> freshness == Freshness.LOCAL
                         ? snapshotFor(caller)
-                        : snapshotFor(caller).thenCompose(any -> cache.awaitRevision(revision)));
+                        : snapshotFor(caller)
+                                .thenCompose(any -> cache.awaitRevision(revision))
+                                .whenComplete((newer, failure) -> cache.noteVersion(caller)));
     }
 
     private CompletionStage<RegistrySnapshot> snapshotFor(Caller caller) {

@@ -160,10 +160,15 @@ final class RegistryCache implements WatchListener {
 
     /** Records a read: its response may keep the current snapshot alive, or it is refused because there is none. */
     void noteRead(Caller caller) {
-        caller.noteRead(versions.current());
+        noteVersion(caller);
         if (index.isDropped() && caller != Caller.SERVER) {
             index.countRefusal();
         }
+    }
+
+    /** Records that a response may keep the current snapshot alive, instead of the one from before a wait. */
+    void noteVersion(Caller caller) {
+        caller.noteRead(versions.current());
     }
 
     /** Whether the instances are not kept because they do not fit the heap. */
@@ -251,8 +256,10 @@ final class RegistryCache implements WatchListener {
             drop(next.heapBytes(), 0, replica.nanoTime());
             return;
         }
+        // First, because publishing completes the waiting reads, which note the current version.
+        versions.advance(next.heapBytes(), builder.replacedBytes(), builder.copiedBytes());
         publish(next, Math.max(before.revision, events.isCut() ? 0 : events.revision()));
-        onReplaced(next.heapBytes(), builder.replacedBytes(), builder.copiedBytes());
+        staleListeners.forEach(Runnable::run);
 
         if (!registryEvents.isEmpty()) {
             listeners.forEach(listener -> listener.accept(registryEvents));

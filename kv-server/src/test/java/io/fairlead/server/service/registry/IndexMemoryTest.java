@@ -247,8 +247,6 @@ class IndexMemoryTest {
             throws IOException {
         IntStream.range(0, 200)
                 .forEach(i -> putInstance("slow", "i" + i, 100_000).join());
-        // The cache follows the store asynchronously, and this read waits for it.
-        assertThat(http.send("GET", "/registry/v1/services").body()).contains("slow");
         MemoryBudget memory = replica.memory();
         // Without memory for a cached response, the list is streamed from the snapshot.
         try (MemoryBudget.Account others = memory.open(MemoryBudget.Use.RESPONSES);
@@ -258,7 +256,7 @@ class IndexMemoryTest {
             socket.connect(new InetSocketAddress(
                     InetAddress.getLoopbackAddress(),
                     kv.members().get(0).endpoint().getPort()));
-            ByteString.copyFromUtf8("GET /registry/v1/services/slow HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            ByteString.copyFromUtf8("GET /registry/v1/services/slow?consistent HTTP/1.1\r\nHost: localhost\r\n\r\n")
                     .writeTo(socket.getOutputStream());
             assertThat(socket.getInputStream().readNBytes(200)).asString(UTF_8).contains("chunked");
             others.release(others.bytes());
@@ -267,7 +265,7 @@ class IndexMemoryTest {
             removeBallastAndInstances();
 
             eventually(
-                    () -> assertThat(memory.bytes(MemoryBudget.Use.RESPONSES)).isGreaterThan(190 * 100_000));
+                    () -> assertThat(memory.bytes(MemoryBudget.Use.RESPONSES)).isGreaterThan(200 * 100_000));
         }
         eventually(() -> assertThat(memory.bytes(MemoryBudget.Use.RESPONSES)).isZero());
     }
