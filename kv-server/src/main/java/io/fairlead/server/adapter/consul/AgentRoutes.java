@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.consul;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.registry.HealthCheck;
 import io.fairlead.server.service.registry.HeartbeatTimeout;
@@ -35,48 +34,28 @@ final class AgentRoutes {
         this.services = services;
     }
 
-    void addTo(WebRoutes routes) {
-        String agent = ConsulRoutes.ROOT + "/agent";
-        routes.add("PUT", agent + "/service/register", ConsulResponses.withJsonBody(this::register))
-                .add("PUT", agent + "/service/deregister/{id*}", ConsulResponses.withErrorMapping(this::deregister))
-                .add(
-                        "PUT",
-                        agent + "/service/maintenance/{id*}",
-                        ConsulResponses.withErrorMapping(this::setMaintenance))
-                .add("PUT", agent + "/check/register", ConsulResponses.withJsonBody(this::addCheck))
-                .add("PUT", agent + "/check/deregister/{id*}", ConsulResponses.withErrorMapping(this::removeCheck))
-                .add(
-                        "PUT",
-                        agent + "/check/pass/{id*}",
-                        ConsulResponses.withErrorMapping(request -> updateTtlCheck(request, "passing")))
-                .add(
-                        "PUT",
-                        agent + "/check/warn/{id*}",
-                        ConsulResponses.withErrorMapping(request -> updateTtlCheck(request, "warning")))
-                .add(
-                        "PUT",
-                        agent + "/check/fail/{id*}",
-                        ConsulResponses.withErrorMapping(request -> updateTtlCheck(request, "critical")))
-                .add("PUT", agent + "/check/update/{id*}", ConsulResponses.withJsonBody(this::updateCheck))
-                .add(
-                        "PUT",
-                        ConsulRoutes.ROOT + "/catalog/register",
-                        ConsulResponses.withJsonBody(this::catalogRegister))
-                .add(
-                        "PUT",
-                        ConsulRoutes.ROOT + "/catalog/deregister",
-                        ConsulResponses.withJsonBody(this::catalogDeregister));
+    void addTo(ConsulRouter routes) {
+        String agent = "/agent";
+        routes.addJson("PUT", agent + "/service/register", this::register)
+                .add("PUT", agent + "/service/deregister/{id*}", this::deregister)
+                .add("PUT", agent + "/service/maintenance/{id*}", this::setMaintenance)
+                .addJson("PUT", agent + "/check/register", this::addCheck)
+                .add("PUT", agent + "/check/deregister/{id*}", this::removeCheck)
+                .add("PUT", agent + "/check/pass/{id*}", request -> updateTtlCheck(request, "passing"))
+                .add("PUT", agent + "/check/warn/{id*}", request -> updateTtlCheck(request, "warning"))
+                .add("PUT", agent + "/check/fail/{id*}", request -> updateTtlCheck(request, "critical"))
+                .addJson("PUT", agent + "/check/update/{id*}", this::updateCheck)
+                .addJson("PUT", "/catalog/register", this::catalogRegister)
+                .addJson("PUT", "/catalog/deregister", this::catalogDeregister);
     }
 
-    private CompletionStage<WebResponse> register(WebRequest request) {
-        JsonBody body = JsonBody.parse(request.body());
+    private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
         InstanceBuilder builder = parseService(body, hostOf(request.caller()), Map.of());
         return registry.register(request.caller(), builder.build()).thenApply(any -> ConsulResponses.OK);
     }
 
     /** Registers an external service through the catalog API. */
-    private CompletionStage<WebResponse> catalogRegister(WebRequest request) {
-        JsonBody body = JsonBody.parse(request.body());
+    private CompletionStage<WebResponse> catalogRegister(WebRequest request, JsonBody body) {
         JsonBody service = body.get("Service");
         if (!service.isPresent()) {
             throw new WebException(400, "registering a node without a service is not supported; add a Service");
@@ -88,8 +67,8 @@ final class AgentRoutes {
         return registry.register(request.caller(), builder.build()).thenApply(any -> ConsulResponses.ofBoolean(true));
     }
 
-    private CompletionStage<WebResponse> catalogDeregister(WebRequest request) {
-        String id = JsonBody.parse(request.body()).get("ServiceID").text();
+    private CompletionStage<WebResponse> catalogDeregister(WebRequest request, JsonBody body) {
+        String id = body.get("ServiceID").text();
         return services.find(request.caller(), id)
                 .thenCompose(found -> found == null
                         ? ConsulResponses.ofBoolean(true).toFuture()
@@ -271,8 +250,7 @@ final class AgentRoutes {
         return updateTtlCheck(request, status, request.query().find("note").orElse(""));
     }
 
-    private CompletionStage<WebResponse> updateCheck(WebRequest request) {
-        JsonBody body = JsonBody.parse(request.body());
+    private CompletionStage<WebResponse> updateCheck(WebRequest request, JsonBody body) {
         String status = body.get("Status").text();
         if (!status.matches("passing|warning|critical")) {
             throw new WebException(400, "Invalid check status: '" + status + "'");
@@ -338,8 +316,7 @@ final class AgentRoutes {
                 404, "Unknown check ID \"" + id + "\". Ensure that the check ID is passed, not the check name.");
     }
 
-    private CompletionStage<WebResponse> addCheck(WebRequest request) {
-        JsonBody body = JsonBody.parse(request.body());
+    private CompletionStage<WebResponse> addCheck(WebRequest request, JsonBody body) {
         String service = body.get("ServiceID").text();
         String name = body.get("Name").text();
         if (name.isEmpty()) {

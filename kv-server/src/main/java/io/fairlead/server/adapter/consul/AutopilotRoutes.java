@@ -8,7 +8,6 @@ import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.members.PeerFanOut;
 import io.fairlead.server.members.PeerHttpHandler;
@@ -25,14 +24,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p><b>Threads:</b> any.
  */
-public record AutopilotRoutes(Replica replica, PeerFanOut peers) {
-    /** Adds the route. */
-    public void addTo(WebRoutes routes) {
-        routes.with(ConsulResponses.POLICY)
-                .add(
-                        "GET",
-                        ConsulRoutes.ROOT + "/operator/autopilot/health",
-                        ConsulResponses.withErrorMapping(this::health));
+record AutopilotRoutes(Replica replica, PeerFanOut peers) {
+    void addTo(ConsulRouter routes) {
+        routes.add("GET", "/operator/autopilot/health", this::health);
     }
 
     private CompletionStage<WebResponse> health(WebRequest request) {

@@ -16,7 +16,6 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -63,45 +62,46 @@ final class ConsulCatalogRoutes {
         this.cache = cache;
     }
 
-    void addTo(WebRoutes routes) {
-        String root = ConsulRoutes.ROOT;
-        routes.add("GET", root + "/catalog/services", catalogHandler(this::serviceNames))
+    void addTo(ConsulRouter routes) {
+        routes.add("GET", "/catalog/services", catalogHandler(this::serviceNames), "filter")
                 .add(
                         "GET",
-                        root + "/catalog/service/{name}",
-                        serviceHandler((request, found) -> list(request, found, ConsulCatalogJson::catalogEntry)))
-                .add("GET", root + "/catalog/nodes", catalogHandler(this::nodes))
-                .add("GET", root + "/catalog/node/{name}", idHandler(this::node))
-                .add("GET", root + "/catalog/node-services/{name}", catalogHandler(this::nodeServices))
+                        "/catalog/service/{name}",
+                        serviceHandler((request, found) -> list(request, found, ConsulCatalogJson::catalogEntry)),
+                        "filter",
+                        "tag")
+                .add("GET", "/catalog/nodes", catalogHandler(this::nodes), "filter")
+                .add("GET", "/catalog/node/{name}", idHandler(this::node))
+                .add("GET", "/catalog/node-services/{name}", catalogHandler(this::nodeServices))
                 .add(
                         "GET",
-                        root + "/catalog/datacenters",
+                        "/catalog/datacenters",
                         catalogHandler((request, any) -> Document.of(
-                                ConsulResponses.json(ConsulCatalogJson.array().add(ConsulCatalogJson.DATACENTER)))))
-                .add("GET", root + "/health/service/{name}", serviceHandler(this::health))
+                                ConsulResponses.json(ConsulCatalogJson.array().add(routes.datacenter())))))
+                .add("GET", "/health/service/{name}", serviceHandler(this::health), "filter", "tag")
                 .add(
                         "GET",
-                        root + "/health/checks/{name}",
-                        serviceHandler((request, found) -> checks(request, found, "any")))
+                        "/health/checks/{name}",
+                        serviceHandler((request, found) -> checks(request, found, "any")),
+                        "filter")
                 .add(
                         "GET",
-                        root + "/health/node/{name}",
+                        "/health/node/{name}",
                         catalogHandler(
-                                (request, directory) -> checks(request, instancesOnNode(request, directory), "any")))
+                                (request, directory) -> checks(request, instancesOnNode(request, directory), "any")),
+                        "filter")
                 .add(
                         "GET",
-                        root + "/health/state/{state}",
+                        "/health/state/{state}",
                         catalogHandler((request, directory) ->
-                                checks(request, visibleInstances(directory), request.parameter("state"))))
-                .add("GET", root + "/agent/services", idHandler(this::agentServices))
-                .add("GET", root + "/agent/checks", idHandler(this::agentChecks))
+                                checks(request, visibleInstances(directory), request.parameter("state"))),
+                        "filter")
+                .add("GET", "/agent/services", idHandler(this::agentServices), "filter")
+                .add("GET", "/agent/checks", idHandler(this::agentChecks), "filter")
+                .add("GET", "/agent/service/{id*}", this::awaitServiceHashChange)
                 .add(
                         "GET",
-                        root + "/agent/service/{id*}",
-                        ConsulResponses.withErrorMapping(this::awaitServiceHashChange))
-                .add(
-                        "GET",
-                        root + "/agent/health/service/name/{name*}",
+                        "/agent/health/service/name/{name*}",
                         catalogHandler((request, directory) -> aggregatedHealth(
                                 request,
                                 visibleInstances(directory)
@@ -109,7 +109,7 @@ final class ConsulCatalogRoutes {
                                                 one.instance().service().equalsIgnoreCase(request.parameter("name"))))))
                 .add(
                         "GET",
-                        root + "/agent/health/service/id/{name*}",
+                        "/agent/health/service/id/{name*}",
                         idHandler((request, directory, rights) -> aggregatedHealth(
                                 request, withId(request.parameter("name"), directory, rights).stream())));
     }
@@ -128,7 +128,7 @@ final class ConsulCatalogRoutes {
     }
 
     private WebHandler catalogHandler(CatalogRenderer renderer) {
-        return ConsulResponses.withErrorMapping(request -> respond(
+        return request -> respond(
                 request,
                 ALL,
                 reader(
@@ -136,16 +136,15 @@ final class ConsulCatalogRoutes {
                         ALL,
                         false,
                         RegistrySnapshot::instances,
-                        (same, directory, rights) -> renderer.render(request, directory))));
+                        (same, directory, rights) -> renderer.render(request, directory)));
     }
 
     private WebHandler idHandler(IdRenderer renderer) {
-        return ConsulResponses.withErrorMapping(
-                request -> respond(request, ALL, reader(request, ALL, true, RegistrySnapshot::instances, renderer)));
+        return request -> respond(request, ALL, reader(request, ALL, true, RegistrySnapshot::instances, renderer));
     }
 
     private WebHandler serviceHandler(ServiceRenderer renderer) {
-        return ConsulResponses.withErrorMapping(request -> {
+        return request -> {
             String name = request.parameter("name");
             KeyRange range = InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name);
             // As in Consul, a forbidden service looks empty. This check only records the refusal in the audit log.
@@ -162,7 +161,7 @@ final class ConsulCatalogRoutes {
                             false,
                             instances,
                             (same, directory, rights) -> renderer.render(request, instances.apply(directory))));
-        });
+        };
     }
 
     private CompletionStage<WebResponse> respond(WebRequest request, KeyRange range, BlockingQueries.Reader reader) {

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
+import io.fairlead.server.adapter.shared.Datacenter;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.common.option.Option;
@@ -27,12 +28,13 @@ public final class ConsulModule implements AdapterModule {
 
     @Override
     public List<Option> options() {
-        return List.of(PORT, KEY_PREFIX);
+        return List.of(PORT, KEY_PREFIX, Datacenter.OPTION);
     }
 
     @Override
     public void validate(OptionValues values, List<String> problems) {
         values.number(PORT, 0, OptionValues.MAX_PORT, problems);
+        Datacenter.validate(values, problems);
     }
 
     @Override
@@ -53,8 +55,9 @@ public final class ConsulModule implements AdapterModule {
     @Override
     public void start(AdapterContext context) {
         ConsulRules rules = context.config().clients().consul();
-        new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules).addTo(context.routes());
-        new AutopilotRoutes(context.replica(), context.peers()).addTo(context.routes());
+        ConsulRouter routes = new ConsulRouter(context.routes(), Datacenter.name(context.options()));
+        new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules).addTo(routes);
+        new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);
         new SessionReaper(context.replica(), new KvLayout(rules.keyPrefix()), context.worker(), context.clock())
                 .start();
         context.replica().checkDirectWrites(KvLayout.CONSUL_PREFIX, new ConsulWriteCheck());

@@ -9,20 +9,15 @@ import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
-import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.Limit;
-import io.fairlead.server.limits.MemoryBudget;
-import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.ReplicaException;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +34,7 @@ final class ConsulResponses {
 
     private ConsulResponses() {}
 
-    private static WebResponse error(Throwable failure) {
+    static WebResponse error(Throwable failure) {
         return OutcomeHeaders.of(Failures.unwrap(failure), errorResponse(failure));
     }
 
@@ -75,29 +70,6 @@ final class ConsulResponses {
         return isFiltered && !rights.isAnonymous()
                 ? response.withHeader("X-Consul-Results-Filtered-By-ACLs", "true")
                 : response;
-    }
-
-    /** Wraps a handler so that its failures become Consul error responses. */
-    static WebHandler withErrorMapping(WebHandler handler) {
-        return request -> {
-            CompletionStage<WebResponse> response;
-            try {
-                response = handler.handle(request);
-            } catch (RuntimeException e) {
-                response = CompletableFuture.failedFuture(e);
-            }
-            return response.exceptionally(ConsulResponses::error);
-        };
-    }
-
-    /** Like {@link #withErrorMapping}, but keeps the parsing of a large body off the event loop. */
-    static WebHandler withJsonBody(WebHandler handler) {
-        return withErrorMapping(request -> {
-            int bytes = request.body().plain().length;
-            return bytes <= MemoryBudget.SMALL_BYTES
-                    ? handler.handle(request)
-                    : WorkerPools.costly(bytes, () -> handler.handle(request)).thenCompose(response -> response);
-        });
     }
 
     /** Rejects a request with status 400, as Consul does, if a value is above a limit. */

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.consul;
 
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.adapter.shared.Datacenter;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.replica.Replica;
@@ -30,9 +31,12 @@ public final class ConsulRoutes {
         this.layout = new KvLayout(rules.keyPrefix());
     }
 
-    /** Adds the routes. */
+    /** Adds the routes, for a datacenter with the default name. */
     public void addTo(WebRoutes table) {
-        WebRoutes routes = table.with(ConsulResponses.POLICY);
+        addTo(new ConsulRouter(table, Datacenter.DEFAULT));
+    }
+
+    void addTo(ConsulRouter routes) {
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
         new AgentRoutes(registry, new ServiceIdIndex(replica, registry)).addTo(routes);
         new ConsulCatalogRoutes(replica, registry, blockingQueries, new CatalogResponseCache(replica.memory()))
@@ -42,6 +46,6 @@ public final class ConsulRoutes {
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);
         new KvRoutes(keys, layout, reads).addTo(routes);
         new SessionRoutes(new ConsulSessionStore(replica, layout), new SessionAccess(layout), reads).addTo(routes);
-        new ConsulStatusRoutes(replica).addTo(routes);
+        new ConsulStatusRoutes(replica, routes.datacenter()).addTo(routes);
     }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -22,17 +21,18 @@ final class ConsulStatusRoutes {
     private static final String VERSION = "1.21.0";
 
     private final Replica replica;
+    private final String datacenter;
 
-    ConsulStatusRoutes(Replica replica) {
+    ConsulStatusRoutes(Replica replica, String datacenter) {
+        this.datacenter = datacenter;
         this.replica = replica;
     }
 
-    void addTo(WebRoutes routes) {
-        String root = ConsulRoutes.ROOT;
-        routes.add("GET", root + "/status/leader", ConsulResponses.withErrorMapping(this::leader))
-                .add("GET", root + "/status/peers", ConsulResponses.withErrorMapping(this::peers))
-                .add("GET", root + "/agent/self", ConsulResponses.withErrorMapping(this::self))
-                .add("GET", root + "/agent/members", ConsulResponses.withErrorMapping(this::members));
+    void addTo(ConsulRouter routes) {
+        routes.add("GET", "/status/leader", this::leader)
+                .add("GET", "/status/peers", this::peers)
+                .add("GET", "/agent/self", this::self)
+                .add("GET", "/agent/members", this::members);
     }
 
     private CompletionStage<List<Member>> listMembers(WebRequest request) {
@@ -71,12 +71,12 @@ final class ConsulStatusRoutes {
         });
     }
 
-    private static ObjectNode memberJson(Member member) {
+    private ObjectNode memberJson(Member member) {
         ObjectNode json = Json.MAPPER.createObjectNode();
         json.put("Name", member.getName());
         json.put("Addr", host(member));
         json.put("Port", 8301);
-        json.putObject("Tags").put("role", "consul").put("dc", ConsulCatalogJson.DATACENTER);
+        json.putObject("Tags").put("role", "consul").put("dc", datacenter);
         json.put("Status", ALIVE);
         return json;
     }
@@ -97,7 +97,7 @@ final class ConsulStatusRoutes {
                     .orElse(Member.getDefaultInstance());
             ObjectNode json = Json.MAPPER.createObjectNode();
             json.putObject("Config")
-                    .put("Datacenter", ConsulCatalogJson.DATACENTER)
+                    .put("Datacenter", datacenter)
                     .put("NodeName", self.getName())
                     .put("NodeID", Long.toHexString(self.getID()))
                     .put("Server", true)

@@ -38,7 +38,7 @@ record JsonBody(JsonNode json) {
         }
     }
 
-    private static String normalize(String name) {
+    static String normalize(String name) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 

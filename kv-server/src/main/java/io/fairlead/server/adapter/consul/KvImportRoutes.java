@@ -5,7 +5,6 @@ import io.fairlead.server.api.http.ImportReport;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.WritePlan;
 import java.util.LinkedHashMap;
@@ -18,12 +17,12 @@ import java.util.function.Function;
 record KvImportRoutes(Replica replica, KvTxnExecutor executor) {
     private static final int BATCH_BYTES = 512 << 10;
 
-    void addTo(WebRoutes routes) {
-        routes.add("POST", ConsulRoutes.ROOT + "/import", ConsulResponses.withJsonBody(this::importKeys));
+    void addTo(ConsulRouter routes) {
+        routes.addJson("POST", "/import", this::importKeys);
     }
 
-    private CompletionStage<WebResponse> importKeys(WebRequest request) {
-        List<KvOperation> operations = parseExport(JsonBody.parse(request.body()));
+    private CompletionStage<WebResponse> importKeys(WebRequest request, JsonBody export) {
+        List<KvOperation> operations = parseExport(export);
         boolean applies = request.query().isEnabled("apply");
         ImportReport report = new ImportReport();
         // A write names its key in several companion records.

@@ -12,7 +12,6 @@ import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -38,12 +37,12 @@ final class KvRoutes {
         this.reads = reads;
     }
 
-    void addTo(WebRoutes routes) {
-        String path = ConsulRoutes.ROOT + "/kv/{key*}";
-        routes.add("GET", path, ConsulResponses.withErrorMapping(this::get))
-                .add("PUT", path, ConsulResponses.withErrorMapping(this::put))
-                .add("DELETE", path, ConsulResponses.withErrorMapping(this::delete))
-                .add("PUT", ConsulRoutes.ROOT + "/txn", ConsulResponses.withJsonBody(this::transact));
+    void addTo(ConsulRouter routes) {
+        String path = "/kv/{key*}";
+        routes.add("GET", path, this::get)
+                .add("PUT", path, this::put)
+                .add("DELETE", path, this::delete)
+                .addJson("PUT", "/txn", this::transact);
     }
 
     private static String key(WebRequest request) {
@@ -233,8 +232,8 @@ final class KvRoutes {
 
     // ------------------------------------------------------------------------------------------------ transactions
 
-    private CompletionStage<WebResponse> transact(WebRequest request) {
-        List<JsonBody> body = JsonBody.parse(request.body()).elements();
+    private CompletionStage<WebResponse> transact(WebRequest request, JsonBody json) {
+        List<JsonBody> body = json.elements();
         if (ConsulLimits.OPERATIONS.isExceededBy(body.size())) {
             throw new WebException(
                     413,

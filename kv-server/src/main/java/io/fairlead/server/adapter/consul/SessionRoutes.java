@@ -8,7 +8,6 @@ import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.StoreOps;
@@ -24,22 +23,20 @@ record SessionRoutes(ConsulSessionStore sessions, SessionAccess access, Blocking
 
     private static final long DEFAULT_LOCK_DELAY_MILLIS = 15_000;
 
-    void addTo(WebRoutes routes) {
-        String root = ConsulRoutes.ROOT + "/session";
-        routes.add("PUT", root + "/create", ConsulResponses.withJsonBody(this::create))
-                .add("PUT", root + "/destroy/{id}", ConsulResponses.withErrorMapping(this::destroy))
-                .add("PUT", root + "/renew/{id}", ConsulResponses.withErrorMapping(this::renew))
-                .add("GET", root + "/info/{id}", ConsulResponses.withErrorMapping(this::info))
-                .add("GET", root + "/list", ConsulResponses.withErrorMapping(request -> list(request, any -> true)))
+    void addTo(ConsulRouter routes) {
+        String root = "/session";
+        routes.addJson("PUT", root + "/create", this::create)
+                .add("PUT", root + "/destroy/{id}", this::destroy)
+                .add("PUT", root + "/renew/{id}", this::renew)
+                .add("GET", root + "/info/{id}", this::info)
+                .add("GET", root + "/list", request -> list(request, any -> true))
                 .add(
                         "GET",
                         root + "/node/{name}",
-                        ConsulResponses.withErrorMapping(request ->
-                                list(request, session -> session.node().equals(request.parameter("name")))));
+                        request -> list(request, session -> session.node().equals(request.parameter("name"))));
     }
 
-    private CompletionStage<WebResponse> create(WebRequest request) {
-        JsonBody body = JsonBody.parse(request.body());
+    private CompletionStage<WebResponse> create(WebRequest request, JsonBody body) {
         long ttl = body.get("TTL").seconds();
         if (ttl != 0 && (ttl < MIN_TTL_SECONDS || ConsulLimits.SESSION_TTL.isExceededBy(ttl))) {
             throw new WebException(

@@ -1,0 +1,87 @@
+package io.fairlead.server.adapter.consul;
+
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebHandler;
+import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.limits.MemoryBudget;
+import io.fairlead.server.limits.WorkerPools;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The only way to add a Consul route. A handler gets no request for another datacenter and none with {@link
+ * UnsupportedInput}, and its failures become Consul's error responses.
+ */
+final class ConsulRouter {
+    private final WebRoutes routes;
+    private final String datacenter;
+
+    /** Handles a request that has a JSON body. */
+    interface JsonHandler {
+        CompletionStage<WebResponse> handle(WebRequest request, JsonBody body);
+    }
+
+    ConsulRouter(WebRoutes table, String datacenter) {
+        this.routes = table.with(ConsulResponses.POLICY);
+        this.datacenter = datacenter;
+    }
+
+    String datacenter() {
+        return datacenter;
+    }
+
+    /**
+     * Adds a route.
+     *
+     * @param path the template below {@code /v1}
+     * @param implemented those of {@link UnsupportedInput}'s query parameters that the handler implements
+     */
+    ConsulRouter add(String method, String path, WebHandler handler, String... implemented) {
+        Set<String> refused = UnsupportedInput.parametersOf(path, Set.of(implemented));
+        routes.add(method, ConsulRoutes.ROOT + path, request -> {
+            CompletionStage<WebResponse> response;
+            try {
+                UnsupportedInput.check(request, refused);
+                requireLocal(path, request.query().find("dc").orElse(""));
+                requireLocal(path, request.query().find("datacenter").orElse(""));
+                response = handler.handle(request);
+            } catch (RuntimeException e) {
+                response = CompletableFuture.failedFuture(e);
+            }
+            return response.exceptionally(ConsulResponses::error);
+        });
+        return this;
+    }
+
+    /** Like {@link #add}, for a route with a JSON body. A large body is parsed off the event loop. */
+    ConsulRouter addJson(String method, String path, JsonHandler handler, String... implemented) {
+        WebHandler parsing = request -> {
+            JsonBody body = JsonBody.parse(request.body());
+            UnsupportedInput.check(body);
+            requireLocal(path, body.get("Datacenter").text());
+            return handler.handle(request, body);
+        };
+        return add(
+                method,
+                path,
+                request -> {
+                    int bytes = request.body().plain().length;
+                    return bytes <= MemoryBudget.SMALL_BYTES
+                            ? parsing.handle(request)
+                            : WorkerPools.costly(bytes, () -> parsing.handle(request))
+                                    .thenCompose(response -> response);
+                },
+                implemented);
+    }
+
+    /** Consul's agents answer some routes themselves, whichever datacenter a client is configured for. */
+    private void requireLocal(String path, String requested) {
+        boolean isAnsweredByAgent = path.startsWith("/agent/") || path.equals("/catalog/datacenters");
+        if (!requested.isEmpty() && !requested.equals(datacenter) && !isAnsweredByAgent) {
+            throw new WebException(500, "No path to datacenter");
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.fairlead.server.adapter.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lists the input that would change the result in Consul, and refuses it where it is not implemented. Other unknown
+ * input is ignored as in Consul, because clients send the same options with every request. Empty values always pass.
+ */
+final class UnsupportedInput {
+    /** Query parameters, and the routes on which Consul reads them. */
+    private static final Map<String, String> PARAMETERS = Map.of(
+            "ns", ".*",
+            "partition", ".*",
+            "peer", "/(catalog|health)/.*",
+            "sameness-group", "/(catalog|health)/.*",
+            "segment", "/agent/members",
+            "filter", "/(catalog/(node|service)|health/|agent/(services|checks|members)).*",
+            "node-meta", "/(catalog/(nodes|service)|health/(service|checks|state)).*",
+            "tag", "/(catalog|health)/service/.*");
+
+    private static final List<String> HEADERS = List.of("X-Consul-Namespace", "X-Consul-Partition");
+
+    /** Fields that no route implements, in the form of {@link JsonBody#normalize}. */
+    private static final Set<String> FIELDS = normalized("Namespace Partition PeerName"
+            + " Kind Proxy ProxyDestination Connect SocketPath Locality"
+            + " Args ScriptArgs Script DockerContainerID AliasNode AliasService H2PING UDP OSService");
+
+    /** Fields whose objects have fields of Consul's. The names in other objects, such as {@code Meta}, are the client's. */
+    private static final Set<String> NESTED = normalized("Service Check Checks Definition ServiceChecks KV");
+
+    /** Input for which {@code default} means the same as no value. */
+    private static final Set<String> SCOPES =
+            normalized("ns Namespace Partition X-Consul-Namespace X-Consul-Partition");
+
+    private UnsupportedInput() {}
+
+    private static Set<String> normalized(String names) {
+        return Stream.of(names.split(" ")).map(JsonBody::normalize).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The query parameters that a route must refuse. */
+    static Set<String> parametersOf(String path, Set<String> implemented) {
+        return PARAMETERS.entrySet().stream()
+                .filter(parameter -> path.matches(parameter.getValue()) && !implemented.contains(parameter.getKey()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    static void check(WebRequest request, Set<String> refusedParameters) {
+        for (Map.Entry<String, String> parameter : request.query().all()) {
+            if (refusedParameters.contains(parameter.getKey()) && !isUnset(parameter.getKey(), parameter.getValue())) {
+                throw refusal("query parameter", parameter.getKey());
+            }
+        }
+        for (String header : HEADERS) {
+            if (!isUnset(header, request.headers().find(header).orElse(""))) {
+                throw refusal("header", header);
+            }
+        }
+    }
+
+    static void check(JsonBody body) {
+        if (body.json().isArray()) {
+            body.elements().forEach(UnsupportedInput::check);
+        }
+        for (Map.Entry<String, JsonNode> field : body.json().properties()) {
+            String name = JsonBody.normalize(field.getKey());
+            if (FIELDS.contains(name) && !isUnset(name, field.getValue())) {
+                throw refusal("field", field.getKey());
+            }
+            if (NESTED.contains(name)) {
+                check(new JsonBody(field.getValue()));
+            }
+        }
+    }
+
+    /** Refuses fields of one object that other routes implement, or that mean something else there. */
+    static void refuse(JsonBody body, String... fields) {
+        for (String field : fields) {
+            if (!isUnset(field, body.get(field).json())) {
+                throw refusal("field", field);
+            }
+        }
+    }
+
+    private static boolean isUnset(String name, String value) {
+        return value.isEmpty() || (value.equals("default") && SCOPES.contains(JsonBody.normalize(name)));
+    }
+
+    /** Go clients send structures that contain only zero values. */
+    private static boolean isUnset(String name, JsonNode value) {
+        return switch (value.getNodeType()) {
+            case STRING -> isUnset(name, value.asText());
+            case BOOLEAN -> !value.asBoolean();
+            case NUMBER -> value.asDouble() == 0;
+            case ARRAY -> value.isEmpty();
+            case OBJECT -> value.properties().stream().allMatch(field -> isUnset(field.getKey(), field.getValue()));
+            default -> true;
+        };
+    }
+
+    private static WebException refusal(String kind, String name) {
+        return new WebException(400, "Invalid " + kind + ": \"" + name + "\" is not supported by Fairlead");
+    }
+}
