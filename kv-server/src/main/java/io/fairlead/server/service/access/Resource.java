@@ -73,7 +73,7 @@ public record Resource(ResourceType type, List<String> names) {
 
     private static String canonicalName(ResourceType type, String name) {
         return switch (type) {
-            case SERVICE -> name.toLowerCase(Locale.ROOT);
+            case SERVICE, NODE -> name.toLowerCase(Locale.ROOT);
             case ZNODE -> canonicalPath(name);
             case CONSUL_KEY -> {
                 // Consul's clients remove a leading slash, too.

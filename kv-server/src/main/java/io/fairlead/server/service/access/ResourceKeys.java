@@ -35,6 +35,7 @@ record ResourceKeys(String consulKeyPrefix) {
                                 DocumentScope.withHistory(names, isPrefix).stream())
                         .toList();
             case SERVICE -> List.of(InstanceKey.below(names, isPrefix));
+            case NODE -> List.of(InstanceKey.ofNodes(names.get(0), isPrefix));
             case DOCUMENT -> DocumentScope.withHistory(names, isPrefix);
             case ZNODE -> znodes(names.get(0), isPrefix);
             case CONSUL_KEY -> consulKeys(consulKeyPrefix + names.get(0));

@@ -12,6 +12,8 @@ public enum ResourceType {
     GROUP("group", "namespace", "name"),
     /** The instances of a service. */
     SERVICE("service", "namespace", "group", "name"),
+    /** The description, checks and maintenance mode of a node. */
+    NODE("node", "name"),
     /** A configuration document and its history. */
     DOCUMENT("document", "namespace", "group", "name"),
     /** A znode and all znodes below it. */

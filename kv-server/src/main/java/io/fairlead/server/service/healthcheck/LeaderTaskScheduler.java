@@ -141,7 +141,7 @@ final class LeaderTaskScheduler {
                             (snapshot, failure) -> {
                                 if (failure == null) {
                                     List.copyOf(entries.keySet()).forEach(this::refresh);
-                                    snapshot.instances()
+                                    snapshot.records()
                                             .forEach(one ->
                                                     refresh(one.instance().key()));
                                 } else {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap that a member spends on instances and services, including what other code keeps for each. */
 final class HeapSizes {
-    /** The records, the place in the service, and an entry in Consul's index of ids. */
+    /** The records, the place in the service, and the key and a few terms in the {@link TermIndex}. */
     private static final int INSTANCE_BYTES = 224;
 
     private static final int LEASE_BYTES = 96;
@@ -44,6 +44,10 @@ final class HeapSizes {
         HealthCheck check = instance.check();
         if (check != null) {
             bytes += TASK_BYTES + of(check);
+        }
+        NodeLink node = instance.node();
+        if (node != null) {
+            bytes += 32 + sizeOf(node.name()) + sizeOf(node.address()) + sizeOf(node.serviceId());
         }
         Overrides overrides = instance.overrides();
         ReportedValues reported = instance.reported();

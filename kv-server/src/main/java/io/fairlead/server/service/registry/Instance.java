@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param change the time, reason and author of its last change
  * @param overrides what an operator has set; null if nothing
  * @param reported the instance's own values; null if there are no overrides
+ * @param node the node on which it was registered; null if its protocol or release has no nodes
+ * @param nodeDown whether its node has a critical check or is in maintenance mode; only the server sets this
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonDeserialize(builder = InstanceBuilder.class)
@@ -58,7 +60,9 @@ public record Instance(
         long upMillis,
         ChangeInfo change,
         @Nullable Overrides overrides,
-        @Nullable ReportedValues reported) {
+        @Nullable ReportedValues reported,
+        @Nullable NodeLink node,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean nodeDown) {
     private static final int MAX_PORT = 65535;
 
     /** Validates the values that clients supply. */
@@ -90,16 +94,27 @@ public record Instance(
         return new InstanceKey(namespace, group, service, id);
     }
 
+    /** The name of its {@link Node}. Without a link to one, that is its host. */
+    public String nodeName() {
+        return node != null ? node.name() : extras.getOrDefault(ConsulAttributes.NODE, host);
+    }
+
+    /** Its id on its node. Instances of a service on different nodes can have the same one. */
+    public String serviceId() {
+        return node == null || node.serviceId().isEmpty() ? id : node.serviceId();
+    }
+
     /**
      * The status that clients see. An override replaces a reported {@code UP} or {@code OUT_OF_SERVICE}. {@code UP}
-     * becomes {@code DOWN} if the heartbeat is overdue or, unless it is an override, if the health check fails.
+     * becomes {@code DOWN} if the heartbeat is overdue, if the node is down or, unless it is an override, if the health check fails.
      */
     @JsonIgnore
     public InstanceStatus effectiveStatus() {
+        boolean isUnreachable = nodeDown || isHeartbeatOverdue();
         if (override != null && (status == InstanceStatus.UP || status == InstanceStatus.OUT_OF_SERVICE)) {
-            return override == InstanceStatus.UP && isHeartbeatOverdue() ? InstanceStatus.DOWN : override;
+            return override == InstanceStatus.UP && isUnreachable ? InstanceStatus.DOWN : override;
         }
-        return status == InstanceStatus.UP && (!healthy || isHeartbeatOverdue()) ? InstanceStatus.DOWN : status;
+        return status == InstanceStatus.UP && (!healthy || isUnreachable) ? InstanceStatus.DOWN : status;
     }
 
     /** Whether its heartbeat timeout has passed. */

@@ -33,6 +33,8 @@ public final class InstanceBuilder {
     private long registeredMillis;
     private long upMillis;
     private ChangeInfo change = NO_CHANGE;
+    private @Nullable NodeLink node;
+    private boolean nodeDown;
 
     /** Creates a builder with the default values. */
     public InstanceBuilder() {}
@@ -59,6 +61,8 @@ public final class InstanceBuilder {
         registeredMillis = from.registeredMillis();
         upMillis = from.upMillis();
         change = from.change();
+        node = from.node();
+        nodeDown = from.nodeDown();
     }
 
     /** See {@link Instance#namespace}. */
@@ -215,6 +219,20 @@ public final class InstanceBuilder {
         return this;
     }
 
+    /** See {@link Instance#node}. */
+    @JsonProperty
+    public InstanceBuilder node(@Nullable NodeLink value) {
+        node = value;
+        return this;
+    }
+
+    /** See {@link Instance#nodeDown}. */
+    @JsonProperty
+    InstanceBuilder nodeDown(boolean value) {
+        nodeDown = value;
+        return this;
+    }
+
     /**
      * Builds the instance.
      *
@@ -247,6 +265,8 @@ public final class InstanceBuilder {
                 upMillis,
                 change,
                 overrides.isEmpty() ? null : overrides,
-                overrides.isEmpty() ? null : own);
+                overrides.isEmpty() ? null : own,
+                node,
+                nodeDown);
     }
 }

@@ -70,6 +70,8 @@ public final class InstanceChange {
     /** The instance after the write was applied at {@code revision}. */
     public RegisteredInstance resultAt(long revision) {
         RegisteredInstance old = before.registered();
-        return old != null && isEmpty() ? old : new RegisteredInstance(after, lease, revision);
+        return old != null && isEmpty()
+                ? old
+                : new RegisteredInstance(after, lease, revision, old == null ? revision : old.createRevision());
     }
 }

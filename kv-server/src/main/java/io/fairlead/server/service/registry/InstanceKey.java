@@ -29,6 +29,11 @@ public record InstanceKey(String namespace, String group, String service, String
      */
     static final String KEY_PREFIX = "@sys/registry/instances/";
 
+    /** The namespace and the group of the records of nodes. */
+    private static final String NODES = "@nodes";
+
+    private static final String NODE_ID = "node";
+
     /** Four names whose characters take three bytes each. */
     private static final int MAX_KEY_BYTES = KEY_PREFIX.length() + 4 * (3 * RegistryLimits.NAME.maxInt() + 1);
 
@@ -39,6 +44,9 @@ public record InstanceKey(String namespace, String group, String service, String
         validateName("group", group);
         validateName("service", service);
         validateName("id", id);
+        if (isNode(namespace, group) && !id.equals(NODE_ID)) {
+            throw new IllegalArgumentException("the group " + NODES + " of the namespace " + NODES + " is reserved");
+        }
     }
 
     /** The key of an instance in the default namespace and group. */
@@ -46,7 +54,27 @@ public record InstanceKey(String namespace, String group, String service, String
         return new InstanceKey(DEFAULT_NAMESPACE, DEFAULT_GROUP, service, id);
     }
 
-    private static void validateName(String what, String name) {
+    /** The key of a {@link Node}'s record. */
+    public static InstanceKey ofNode(String name) {
+        validateName("node name", name);
+        return new InstanceKey(NODES, NODES, name, NODE_ID);
+    }
+
+    /** The keys of the records of the nodes with a name, or with a name that begins with it. */
+    public static KeyRange ofNodes(String name, boolean isPrefix) {
+        return below(List.of(NODES, NODES, name.toLowerCase(Locale.ROOT)), isPrefix);
+    }
+
+    /** Whether this is the key of a {@link Node}'s record. */
+    public boolean isNode() {
+        return isNode(namespace, group);
+    }
+
+    static boolean isNode(String namespace, String group) {
+        return namespace.equals(NODES) && group.equals(NODES);
+    }
+
+    static void validateName(String what, String name) {
         if (name.isBlank()) {
             throw new IllegalArgumentException(
                     "the instance " + what + " is missing: the request must give one that is not blank");

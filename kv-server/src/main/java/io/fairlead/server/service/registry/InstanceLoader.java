@@ -122,8 +122,9 @@ final class InstanceLoader {
     static @Nullable RegistryEvent toRegistryEvent(Event event, LongUnaryOperator timeOf) {
         RegisteredInstance before = event.hasPrevKv() ? readOrSkip(event.getPrevKv()) : null;
         RegisteredInstance after = event.getType() == Event.EventType.DELETE ? null : readOrSkip(event.getKv());
-        return RegistryEvent.of(
+        RegistryEvent converted = RegistryEvent.of(
                 event, before, after, () -> timeOf.applyAsLong(event.getKv().getModRevision()));
+        return converted == null || converted.instance().instance().key().isNode() ? null : converted;
     }
 
     /**
@@ -195,6 +196,7 @@ final class InstanceLoader {
         if (!instance.key().equals(key)) {
             throw new IllegalArgumentException("the value belongs to another instance");
         }
-        return new RegisteredInstance(instance, keyValue.getLease(), keyValue.getModRevision());
+        return new RegisteredInstance(
+                instance, keyValue.getLease(), keyValue.getModRevision(), keyValue.getCreateRevision());
     }
 }

@@ -8,8 +8,14 @@ import java.util.stream.Stream;
  * @param instance the instance's data
  * @param lease the lease id; 0 if the instance needs no heartbeats
  * @param revision the revision of its last change
+ * @param createRevision the revision at which it registered
  */
-public record RegisteredInstance(Instance instance, long lease, long revision) {
+public record RegisteredInstance(Instance instance, long lease, long revision, long createRevision) {
+    /** An instance that has not changed since it registered, or whose first revision does not matter. */
+    public RegisteredInstance(Instance instance, long lease, long revision) {
+        this(instance, lease, revision, revision);
+    }
+
     /** {@return an estimate of the heap that this instance uses} */
     public long heapBytes() {
         return 400

@@ -46,6 +46,7 @@ public final class Registry {
     private final HeartbeatBatcher heartbeats;
     private final ConnectionCountStore connectionCounts;
     private final LoadBalancer loadBalancer;
+    private final MemberNodes memberNodes;
     private final Clock clock;
     private final RegistryEventStream.LastBatch parsedEvents = new RegistryEventStream.LastBatch();
 
@@ -66,6 +67,7 @@ public final class Registry {
             SelfPreservation selfPreservation) {
         this.replica = replica;
         this.clock = clock;
+        this.memberNodes = new MemberNodes(replica);
         this.cache = new RegistryCache(replica, clock, worker, selfPreservation);
         this.writer = new InstanceWriter(replica, cache, minTtlSeconds, worker::execute);
         this.heartbeats = new HeartbeatBatcher(replica, worker);
@@ -413,6 +415,16 @@ public final class Registry {
     private CompletionStage<RegistrySnapshot> snapshotFor(Caller caller) {
         cache.noteRead(caller);
         return localSnapshot();
+    }
+
+    /** A snapshot's instances by node, with the cluster's current members. */
+    public Catalog catalog(RegistrySnapshot snapshot) {
+        return new Catalog(snapshot, memberNodes.list());
+    }
+
+    /** The address of this member's node; null until it has published its name. */
+    public @Nullable String ownAddress() {
+        return memberNodes.ownAddress();
     }
 
     /** A snapshot, and a store revision at which it was current. The snapshot's own revision may be lower. */

@@ -16,16 +16,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All instances at one revision. Immutable, so a reader never sees a partial change. */
+/**
+ * All instances at one revision. Immutable, so a reader never sees a partial change. The records of {@linkplain Node
+ * nodes} are found by their keys, but are not listed as services or instances.
+ */
 public final class RegistrySnapshot {
     /** A change copies only the shards of the services that it concerns. */
     private static final int SHARDS = 128;
 
     static final RegistrySnapshot EMPTY =
-            new RegistrySnapshot(0, Collections.nCopies(SHARDS, ServiceShard.EMPTY), 0, null);
+            new RegistrySnapshot(0, Collections.nCopies(SHARDS, ServiceShard.EMPTY), TermIndex.EMPTY, 0, null);
 
     private final long revision;
     private final List<ServiceShard> shards;
+    private final TermIndex terms;
     private final long heapBytes;
     private final @Nullable Filter filter;
 
@@ -48,9 +52,11 @@ public final class RegistrySnapshot {
         }
     }
 
-    private RegistrySnapshot(long revision, List<ServiceShard> shards, long heapBytes, @Nullable Filter filter) {
+    private RegistrySnapshot(
+            long revision, List<ServiceShard> shards, TermIndex terms, long heapBytes, @Nullable Filter filter) {
         this.revision = revision;
         this.shards = shards;
+        this.terms = terms;
         this.heapBytes = heapBytes;
         this.filter = filter;
     }
@@ -60,7 +66,15 @@ public final class RegistrySnapshot {
         return ((key.hashCode() * 0x9E37_79B9) >>> 16) % SHARDS;
     }
 
+    private static boolean isNode(Service service) {
+        return InstanceKey.isNode(service.key().namespace(), service.key().group());
+    }
+
     private Stream<Service> unsortedServices() {
+        return servicesAndNodes().filter(service -> !isNode(service));
+    }
+
+    private Stream<Service> servicesAndNodes() {
         if (filter == null) {
             return shards.stream().flatMap(shard -> shard.services().values().stream());
         }
@@ -93,9 +107,7 @@ public final class RegistrySnapshot {
 
     /** How many services there are. */
     public int size() {
-        return filter == null
-                ? shards.stream().mapToInt(shard -> shard.services().size()).sum()
-                : (int) unsortedServices().count();
+        return (int) unsortedServices().count();
     }
 
     /** A service; null if it has no instances. */
@@ -105,7 +117,9 @@ public final class RegistrySnapshot {
 
     /** The services that have a {@linkplain DomainNameIndex#nameOf domain name}, regardless of permissions. */
     Stream<ServiceKey> named(String name) {
-        return shards.stream().flatMap(shard -> shard.named(name));
+        return shards.stream()
+                .flatMap(shard -> shard.named(name))
+                .filter(key -> !InstanceKey.isNode(key.namespace(), key.group()));
     }
 
     /** An instance; null if there is none. */
@@ -125,6 +139,39 @@ public final class RegistrySnapshot {
         return unsortedServices().flatMap(service -> service.instances().stream());
     }
 
+    /** All instances and the records of nodes, in no order. Both can have health checks. */
+    public Stream<RegisteredInstance> records() {
+        return servicesAndNodes().flatMap(service -> service.instances().stream());
+    }
+
+    /** The records of all nodes, whoever may read them. */
+    Stream<RegisteredInstance> nodeRecords() {
+        return unfiltered()
+                .servicesAndNodes()
+                .filter(RegistrySnapshot::isNode)
+                .flatMap(service -> service.instances().stream());
+    }
+
+    /** The record of a node, whoever may read it; null if there is none. */
+    @Nullable
+    RegisteredInstance nodeRecord(String name) {
+        boolean isValid = !name.isBlank() && Node.folded(name).length() <= RegistryLimits.NAME.max();
+        return isValid ? unfiltered().find(InstanceKey.ofNode(name)) : null;
+    }
+
+    /** The instances of the {@link Catalog} on a node, in no order. */
+    Stream<RegisteredInstance> instancesOn(String node) {
+        String name = Node.folded(node);
+        return search(CatalogTerms.all(node))
+                .filter(one -> Catalog.includes(one.instance())
+                        && Node.folded(one.instance().nodeName()).equals(name));
+    }
+
+    /** The instances that have one of {@link CatalogTerms}, and possibly others. */
+    Stream<RegisteredInstance> search(int term) {
+        return terms.find(term).stream().map(this::find).filter(Objects::nonNull);
+    }
+
     /**
      * The instances of a range that a user may read; this snapshot itself if that is the whole range. The result is a
      * view that copies nothing, and listing it visits only the readable services.
@@ -132,7 +179,7 @@ public final class RegistrySnapshot {
     public RegistrySnapshot readableBy(Rights rights, KeyRange range) {
         return rights.mayRead(range)
                 ? this
-                : new RegistrySnapshot(revision, shards, heapBytes, new Filter(this, rights, range));
+                : new RegistrySnapshot(revision, shards, terms, heapBytes, new Filter(this, rights, range));
     }
 
     /** The snapshot that this is a view of, for shared indexes whose results are filtered again. */
@@ -159,6 +206,7 @@ public final class RegistrySnapshot {
         private static final int MAP_ENTRY_BYTES = 40;
 
         private final RegistrySnapshot before;
+        private final TermIndex.Builder terms;
         private final Map<ServiceKey, Changes> modified = new HashMap<>();
         private long revision;
         private long heapBytes;
@@ -170,6 +218,7 @@ public final class RegistrySnapshot {
 
         Builder(RegistrySnapshot before) {
             this.before = before;
+            terms = new TermIndex.Builder(before.terms);
             revision = before.revision;
             heapBytes = before.heapBytes;
         }
@@ -186,7 +235,8 @@ public final class RegistrySnapshot {
         RegisteredInstance add(InstanceKey key, RegisteredInstance parsed) {
             Instance compact =
                     parsed.instance().sharingNames(changesOf(key).before.key());
-            RegisteredInstance kept = new RegisteredInstance(compact, parsed.lease(), parsed.revision());
+            RegisteredInstance kept =
+                    new RegisteredInstance(compact, parsed.lease(), parsed.revision(), parsed.createRevision());
             addShared(key, kept);
             return kept;
         }
@@ -195,6 +245,7 @@ public final class RegistrySnapshot {
         void addShared(InstanceKey key, RegisteredInstance instance) {
             revision = Math.max(revision, instance.revision());
             changesOf(key).byId.put(instance.instance().id(), instance);
+            terms.add(CatalogTerms.of(instance), instance.instance().key());
             heapBytes += HeapSizes.of(instance);
         }
 
@@ -205,6 +256,9 @@ public final class RegistrySnapshot {
             RegisteredInstance old =
                     changes.byId.containsKey(key.id()) ? changes.byId.get(key.id()) : changes.before.find(key.id());
             changes.byId.put(key.id(), null);
+            if (old != null) {
+                terms.remove(CatalogTerms.of(old), key);
+            }
             long oldBytes = HeapSizes.of(old);
             heapBytes -= oldBytes;
             replacedBytes += oldBytes;
@@ -223,7 +277,7 @@ public final class RegistrySnapshot {
 
         /** The size of the arrays and maps that {@link #build} has copied. */
         long copiedBytes() {
-            return copiedBytes;
+            return copiedBytes + terms.copiedBytes();
         }
 
         RegistrySnapshot build() {
@@ -244,7 +298,7 @@ public final class RegistrySnapshot {
             }
             List<ServiceShard> shards = new ArrayList<>(before.shards);
             copies.forEach((index, copy) -> shards.set(index, shards.get(index).with(copy)));
-            return new RegistrySnapshot(revision, shards, bytes, null);
+            return new RegistrySnapshot(revision, shards, terms.build(), bytes, null);
         }
 
         private Map<ServiceKey, Service> copyOfShard(int index) {

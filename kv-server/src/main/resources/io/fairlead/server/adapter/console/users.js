@@ -5,7 +5,7 @@ import { moment, t } from './text.js';
 import { Badge, Dialog, Failure, Field, Table, useData } from './parts.js';
 
 const ACTIONS = { READ: () => t('read'), WRITE: () => t('write'), READWRITE: () => t('read and write') };
-const TYPES = ['service', 'document', 'group', 'namespace', 'znode', 'consul-key'];
+const TYPES = ['service', 'document', 'group', 'namespace', 'znode', 'consul-key', 'node'];
 const KEYS = 'etcd';
 
 const auth = (parts, query) => path(['auth', 'v1', ...parts], query);

@@ -1,0 +1,70 @@
+package io.fairlead.server.service.registry;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The terms by which {@link Catalog} finds instances in the {@link TermIndex}. Ids are indexed within a scope, because
+ * thousands of hosts can use the same id, and one host can have thousands of ids.
+ */
+final class CatalogTerms {
+    /** The scope of the instances that have no node, and answer to their ids from any host. */
+    static final String ANY_HOST = "";
+
+    private static final int[] NONE = {};
+
+    private CatalogTerms() {}
+
+    /** The instances in a scope, which is a node's name, an agent's address or {@link #ANY_HOST}. */
+    static int all(String scope) {
+        return hash(1, scope, "");
+    }
+
+    static int service(String scope, String serviceId) {
+        return hash(2, scope, serviceId);
+    }
+
+    static int check(String scope, String checkId) {
+        return hash(3, scope, checkId);
+    }
+
+    /** The records of the nodes with an address or a UUID. */
+    static int record(String addressOrId) {
+        return hash(4, addressOrId, "");
+    }
+
+    /** The factor keeps "host1" with "web2" apart from "host2" with "web1". */
+    private static int hash(int kind, String scope, String id) {
+        return (Node.folded(scope).hashCode() * 0x9E37_79B1 + id.hashCode()) * 5 + kind;
+    }
+
+    /** The distinct terms of an instance or of a node's record. */
+    static int[] of(RegisteredInstance registered) {
+        Instance instance = registered.instance();
+        if (InstanceKey.isNode(instance.namespace(), instance.group())) {
+            return IntStream.of(
+                            record(instance.host()), record(Node.of(registered).id()))
+                    .distinct()
+                    .toArray();
+        }
+        if (!Catalog.includes(instance)) {
+            return NONE;
+        }
+        List<String> checkIds = Catalog.checkIds(registered);
+        IntStream.Builder terms = IntStream.builder();
+        scopesOf(instance).forEach(scope -> {
+            terms.add(all(scope)).add(service(scope, instance.serviceId()));
+            checkIds.forEach(id -> terms.add(check(scope, id)));
+        });
+        return terms.build().distinct().toArray();
+    }
+
+    static Stream<String> scopesOf(Instance instance) {
+        NodeLink node = instance.node();
+        if (node == null) {
+            return Stream.of(instance.nodeName(), ANY_HOST);
+        }
+        return node.byAgent() ? Stream.of(node.name(), node.address()) : Stream.of(node.name());
+    }
+}
