@@ -25,7 +25,7 @@ public final class ConsulInput {
                 Decoder.ofText(
                         "consul: checks",
                         WebException.class,
-                        WebInput.only(input -> CheckDefinition.parse(JsonBody.parse(HttpBody.of(input)), "a", "b")),
+                        WebInput.only(input -> CheckDefinition.parse(JsonBody.parse(HttpBody.of(input)), "a", "b", "")),
                         "{\"HTTP\":\"http://a:1/b\",\"interval\":\"1m30s\",\"Timeout\":5000000,\"FailuresBeforeCritical\":2}"),
                 Decoder.ofText(
                         "consul: keys",

@@ -4,8 +4,9 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
-import io.fairlead.server.service.registry.HealthCheck;
-import io.fairlead.server.service.registry.HeartbeatTimeout;
+import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.CheckKind;
+import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceStatus;
@@ -112,7 +113,7 @@ final class AgentRoutes {
                 .port(body.get("Port").asInt(0))
                 .weight(weights.get("Passing").asInt(1))
                 .metadata(body.get("Meta").asStringMap());
-        return withChecks(builder, extras, parseChecks(body, id, name));
+        return builder.extras(extras).checks(parseChecks(body, id, name, defaultHost));
     }
 
     private static List<String> strings(JsonBody list) {
@@ -125,57 +126,20 @@ final class AgentRoutes {
         }
     }
 
-    private static List<CheckDefinition> parseChecks(JsonBody body, String id, String name) {
+    private static List<Check> parseChecks(JsonBody body, String id, String name, String localHost) {
         List<JsonBody> definitions = Stream.concat(Stream.of(body.get("Check")), body.get("Checks").elements().stream())
                 .filter(check -> !check.asObject().isEmpty())
                 .toList();
-        ConsulResponses.check(ConsulLimits.CHECKS, definitions.size());
-        List<CheckDefinition> checks = new ArrayList<>();
+        List<Check> checks = new ArrayList<>();
         for (JsonBody one : definitions) {
             int number = checks.size() + 1;
             checks.add(CheckDefinition.parse(
                     one,
                     ServiceIdIndex.defaultCheckId(id, number, definitions.size()),
-                    "Service '" + name + "' check"));
+                    "Service '" + name + "' check",
+                    localHost));
         }
         return checks;
-    }
-
-    /** Sets an instance's checks: at most one TTL check, and the active checks that members run. */
-    private static InstanceBuilder withChecks(
-            InstanceBuilder builder, Map<String, String> extras, List<CheckDefinition> checks) {
-        ConsulResponses.check(ConsulLimits.CHECKS, checks.size());
-        CheckDefinition ttlCheck = null;
-        CheckDefinition activeCheck = null;
-        for (CheckDefinition check : checks) {
-            boolean isTtlCheck = check.kind().equals(CheckDefinition.TTL);
-            if (isTtlCheck && ttlCheck != null) {
-                ConsulLimits.TTL_CHECKS.count();
-                throw new WebException(400, "Invalid check: a service can have at most one TTL check");
-            }
-            ttlCheck = isTtlCheck ? check : ttlCheck;
-            activeCheck = isTtlCheck ? activeCheck : check;
-        }
-        if (checks.isEmpty()) {
-            extras.remove(ConsulMetadata.CHECKS);
-        } else {
-            extras.put(ConsulMetadata.CHECKS, ConsulMetadata.toJson(checks));
-        }
-        HealthCheck healthCheck = checks.stream()
-                .flatMap(check -> Stream.ofNullable(check.toHealthCheck()))
-                .reduce(HealthCheck::and)
-                .orElse(null);
-        return builder.extras(extras)
-                .silence(
-                        ttlCheck == null
-                                ? null
-                                : new HeartbeatTimeout(ttlCheck.ttlSeconds(), !ttlCheck.isPassingAtFirst()))
-                .ttlSeconds(
-                        ttlCheck == null || ttlCheck.leaveSeconds() == 0
-                                ? 0
-                                : ttlCheck.ttlSeconds() + ttlCheck.leaveSeconds())
-                .check(healthCheck)
-                .healthy(activeCheck == null || activeCheck.isPassingAtFirst());
     }
 
     private CompletionStage<WebResponse> deregister(WebRequest request) {
@@ -258,40 +222,24 @@ final class AgentRoutes {
         return updateTtlCheck(request, status, body.get("Output").text());
     }
 
-    /** A heartbeat that does not change the status writes no log entry, even if its output differs. */
     private CompletionStage<WebResponse> updateTtlCheck(WebRequest request, String status, String note) {
         String id = request.parameter("id");
         return requireCheck(id, services.findForHeartbeat(request.caller(), id))
                 .thenCompose(found -> {
                     Instance instance = found.instance();
-                    List<CheckDefinition> checks = ConsulMetadata.checks(found);
-                    boolean isTtlCheck = checks.stream()
-                            .anyMatch(check ->
-                                    check.id().equals(id) && check.kind().equals(CheckDefinition.TTL));
-                    if (!isTtlCheck && !checks.isEmpty()) {
+                    Check check = instance.findCheck(id);
+                    if (check == null) {
+                        InstanceStatus reported = status.equals("critical") ? InstanceStatus.DOWN : InstanceStatus.UP;
+                        return registry.renew(
+                                request.caller(),
+                                instance.key(),
+                                "TTL check reported " + status,
+                                old -> old.toBuilder().status(reported).build());
+                    }
+                    if (check.kind() != CheckKind.TTL) {
                         throw new WebException(500, "CheckID \"" + id + "\" does not have associated TTL");
                     }
-                    if (!instance.isHeartbeatOverdue()
-                            && ConsulCatalogJson.ttlCheckStatus(instance).equals(status)) {
-                        return registry.renew(request.caller(), instance.key());
-                    }
-                    String output = ConsulLimits.OUTPUT.isExceededBy(note.length())
-                            ? note.substring(0, ConsulLimits.OUTPUT.maxInt())
-                            : note;
-                    return registry.renew(
-                            request.caller(),
-                            instance.key(),
-                            "TTL check reported " + status + (output.isEmpty() ? "" : ": " + output),
-                            old -> withExtra(
-                                            withExtra(
-                                                            old,
-                                                            ConsulMetadata.TTL_STATUS,
-                                                            status.equals("passing") ? "" : status)
-                                                    .build(),
-                                            ConsulMetadata.OUTPUT,
-                                            output)
-                                    .status(status.equals("critical") ? InstanceStatus.DOWN : InstanceStatus.UP)
-                                    .build());
+                    return registry.reportCheck(request.caller(), instance.key(), id, CheckStatus.of(status), note);
                 })
                 .thenApply(exists -> {
                     if (!exists) {
@@ -325,13 +273,13 @@ final class AgentRoutes {
         if (service.isEmpty()) {
             throw new WebException(400, "Invalid check: node checks are not supported; set ServiceID");
         }
-        CheckDefinition added = CheckDefinition.parse(body, name, name);
+        Check added = CheckDefinition.parse(body, name, name, hostOf(request.caller()));
         return services.find(request.caller(), service)
                 .thenCompose(found -> {
                     if (found == null) {
                         throw new WebException(404, "ServiceID \"" + service + "\" does not exist");
                     }
-                    return changeChecks(request.caller(), found, added.id(), List.of(added));
+                    return registry.putCheck(request.caller(), found.instance().key(), added);
                 })
                 .thenApply(any -> ConsulResponses.OK);
     }
@@ -339,32 +287,8 @@ final class AgentRoutes {
     private CompletionStage<WebResponse> removeCheck(WebRequest request) {
         String id = request.parameter("id");
         return requireCheck(id, services.findByCheck(request.caller(), id))
-                .thenCompose(found -> changeChecks(request.caller(), found, id, List.of()))
+                .thenCompose(found ->
+                        registry.removeCheck(request.caller(), found.instance().key(), id))
                 .thenApply(any -> ConsulResponses.OK);
-    }
-
-    /** Replaces one check in the record as it is at commit, so that concurrent changes of other checks are not lost. */
-    private CompletionStage<RegisteredInstance> changeChecks(
-            Caller caller, RegisteredInstance found, String id, List<CheckDefinition> replacement) {
-        return registry.register(caller, found.instance().key(), old -> {
-                    if (old == null) {
-                        return null;
-                    }
-                    List<CheckDefinition> checks = Stream.concat(
-                                    ConsulMetadata.checks(new RegisteredInstance(old, found.lease(), found.revision()))
-                                            .stream()
-                                            .filter(check -> !check.id().equals(id)),
-                                    replacement.stream())
-                            .toList();
-                    return withChecks(old.toBuilder(), new HashMap<>(old.extras()), checks)
-                            .build();
-                })
-                .thenApply(changed -> {
-                    if (changed == null) {
-                        throw new WebException(
-                                404, "ServiceID \"" + found.instance().id() + "\" does not exist");
-                    }
-                    return changed;
-                });
     }
 }

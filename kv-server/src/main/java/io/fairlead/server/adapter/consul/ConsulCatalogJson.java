@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -110,13 +111,6 @@ final class ConsulCatalogJson {
 
     // ------------------------------------------------------------------------------------------------ checks
 
-    /** The status of the TTL check: the last one reported, or critical if the TTL has expired. */
-    static String ttlCheckStatus(Instance instance) {
-        String reported = instance.extras().getOrDefault(ConsulMetadata.TTL_STATUS, PASSING);
-        boolean isUp = reported.equals(PASSING) || reported.equals("warning");
-        return isUp && !instance.isHeartbeatOverdue() ? reported : CRITICAL;
-    }
-
     /** The checks of an instance and its node, from which clients derive its health. */
     static ArrayNode checks(RegisteredInstance registered) {
         Instance instance = registered.instance();
@@ -124,22 +118,18 @@ final class ConsulCatalogJson {
         JsonNode tags = tags(registered);
         checks.add(check(
                 registered, tags, "serfHealth", "Serf Health Status", PASSING, "", "Agent alive and reachable", ""));
-        List<CheckDefinition> definitions = ConsulMetadata.checks(registered);
-        for (CheckDefinition check : definitions) {
-            boolean isTtlCheck = check.kind().equals(CheckDefinition.TTL);
-            String status = isTtlCheck ? ttlCheckStatus(instance) : instance.healthy() ? PASSING : CRITICAL;
+        List<Check> definitions = instance.checks();
+        for (Check check : definitions) {
             ObjectNode json = check(
                     registered,
                     tags,
                     check.id(),
                     check.name(),
-                    status,
+                    check.status().text(),
                     check.notes(),
-                    isTtlCheck
-                            ? ttlCheckOutput(instance)
-                            : instance.healthy() ? "" : instance.change().why(),
-                    check.kind());
-            json.set("Definition", check.toDefinitionJson());
+                    check.output(),
+                    check.kind().text());
+            json.set("Definition", CheckDefinition.toJson(check.definition()));
             checks.add(json);
         }
         boolean isDrained = instance.status() == InstanceStatus.DRAINING;
@@ -156,7 +146,7 @@ final class ConsulCatalogJson {
                     CRITICAL,
                     "",
                     why,
-                    CheckDefinition.TTL));
+                    "ttl"));
         }
         if (isDrained || (instance.override() != null && instance.override() != InstanceStatus.UP)) {
             checks.add(check(
@@ -175,14 +165,6 @@ final class ConsulCatalogJson {
                     "maintenance"));
         }
         return checks;
-    }
-
-    private static String ttlCheckOutput(Instance instance) {
-        String lastOutput = instance.extras().getOrDefault(ConsulMetadata.OUTPUT, "");
-        if (!instance.isHeartbeatOverdue()) {
-            return lastOutput;
-        }
-        return lastOutput.isEmpty() ? "TTL expired" : "TTL expired (last output before timeout follows): " + lastOutput;
     }
 
     private static ObjectNode check(

@@ -26,10 +26,6 @@ final class ConsulLimits {
             GROUP.number("consul_lock_delay_seconds", "Lock delay", 60, "s", "The maximum is used.");
     static final Limit WAIT =
             GROUP.number("consul_wait_seconds", "Wait time of a blocking query", 600, "s", "The maximum is used.");
-    static final Limit TTL_CHECKS = GROUP.number("consul_ttl_checks", "Number of TTL checks of a service", 1, "");
-    static final Limit CHECKS = GROUP.number("consul_checks", "Number of all checks of a service", 9, "");
-    static final Limit OUTPUT = GROUP.number(
-            "consul_check_output_length", "Length of a check's output", 4096, "characters", "The rest is cut off.");
     static final Limit LISTED_TAGS = GROUP.bytes(
             "consul_listed_tags_bytes",
             "Size of the distinct tags of one service in `/v1/catalog/services`, at 64 bytes per tag in addition to its length",

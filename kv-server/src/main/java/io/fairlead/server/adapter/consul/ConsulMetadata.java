@@ -18,17 +18,10 @@ import java.util.function.Function;
  */
 final class ConsulMetadata {
     static final String TAGS = "consul.tags";
-    static final String CHECKS = "consul.checks";
     static final String ADDRESSES = "consul.taggedAddresses";
     static final String TAG_OVERRIDE = "consul.enableTagOverride";
     static final String WARNING_WEIGHT = "consul.weights.warning";
     static final String NODE = "consul.node";
-
-    /** The last reported status of the TTL check: warning or critical; absent if it is passing. */
-    static final String TTL_STATUS = "consul.said";
-
-    /** The output that was reported with that status. */
-    static final String OUTPUT = "consul.output";
 
     /** The reason for maintenance mode. */
     static final String MAINTENANCE = "consul.maintenance";
@@ -37,16 +30,6 @@ final class ConsulMetadata {
 
     static List<String> tags(RegisteredInstance registered) {
         return read(registered, TAGS, List.of(), text -> List.of(fromJson(text, String[].class)));
-    }
-
-    static List<CheckDefinition> checks(RegisteredInstance registered) {
-        return read(registered, CHECKS, List.of(), text -> {
-            List<CheckDefinition> checks = List.of(fromJson(text, CheckDefinition[].class));
-            if (checks.size() > ConsulLimits.CHECKS.max() || !checks.stream().allMatch(CheckDefinition::hasAllFields)) {
-                throw new IllegalArgumentException("too many checks, or a field is missing");
-            }
-            return checks;
-        });
     }
 
     static ObjectNode taggedAddresses(RegisteredInstance registered) {

@@ -10,6 +10,7 @@ import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -77,7 +78,7 @@ final class ServiceIdIndex {
         /** False for the default check ID of an instance that has no such check. */
         boolean isDefinedBy(RegisteredInstance registered) {
             return !isCheck
-                    || ConsulMetadata.checks(registered).stream()
+                    || registered.instance().checks().stream()
                             .anyMatch(check -> check.id().equals(id));
         }
 
@@ -212,7 +213,7 @@ final class ServiceIdIndex {
             String defaultId = CHECK_ID_PREFIX + key.id();
             add(services, key.id(), key);
             add(checks, defaultId, key);
-            for (CheckDefinition check : ConsulMetadata.checks(registered)) {
+            for (Check check : registered.instance().checks()) {
                 if (!check.id().equals(defaultId)) {
                     add(checks, check.id(), key);
                 }

@@ -3,6 +3,7 @@ package io.fairlead.server.service.registry;
 import static io.fairlead.server.limits.IndexAllowance.sizeOf;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,10 @@ final class HeapSizes {
         }
         HealthCheck check = instance.check();
         if (check != null) {
-            bytes += TASK_BYTES + of(check);
+            bytes += of(check);
+        }
+        for (Check one : instance.checks()) {
+            bytes += TASK_BYTES + of(one);
         }
         NodeLink node = instance.node();
         if (node != null) {
@@ -68,6 +72,24 @@ final class HeapSizes {
 
     private static long of(Map<String, String> entries) {
         return PackedMap.of(entries).heapBytes();
+    }
+
+    /** The size of a check with its result. */
+    static long of(Check check) {
+        CheckSpec spec = check.definition();
+        long bytes = 160 + sizeOf(check.id()) + sizeOf(check.name()) + sizeOf(check.notes()) + sizeOf(check.output());
+        bytes +=
+                sizeOf(spec.target()) + sizeOf(spec.localHost()) + sizeOf(spec.method()) + sizeOf(spec.tlsServerName());
+        // Only a record that was written through the etcd API has these.
+        for (Map.Entry<String, List<String>> header : spec.headers().entrySet()) {
+            bytes += 128 + sizeOf(header.getKey());
+            bytes += header.getValue() == null
+                    ? 0
+                    : header.getValue().stream()
+                            .mapToLong(value -> 8 + sizeOf(String.valueOf(value)))
+                            .sum();
+        }
+        return bytes + sizeOf(spec.body());
     }
 
     private static long of(HealthCheck check) {

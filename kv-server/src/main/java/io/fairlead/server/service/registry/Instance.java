@@ -3,6 +3,8 @@ package io.fairlead.server.service.registry;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +22,14 @@ import org.jspecify.annotations.Nullable;
  * @param securePort the TLS port; 0 if there is none
  * @param status the reported status, or {@code DRAINING} if an operator has drained the instance
  * @param override the status that an operator has set; null if none
- * @param healthy the result of its active health checks
+ * @param healthy false if one of its checks is critical, apart from the TTL check that {@code silence} stands for
  * @param weight its relative share of requests; 0 for none
  * @param zone its availability zone; empty if unknown
  * @param metadata user-defined key-value pairs
  * @param ttlSeconds how long it stays registered without a heartbeat; 0 if it needs none
  * @param silence how long it stays healthy without a heartbeat; null if until it expires
- * @param check its active health check; null if it has none
+ * @param check the short form of a probe of its own address, which is also in {@code checks}; null if it has none
+ * @param checks all of its health checks, with their results
  * @param extras protocol-specific values that an adapter must return unchanged; keys begin with the adapter's name
  * @param registeredMillis when it registered
  * @param upMillis when it was first up; 0 if never
@@ -55,6 +58,7 @@ public record Instance(
         long ttlSeconds,
         @Nullable HeartbeatTimeout silence,
         @Nullable HealthCheck check,
+        List<Check> checks,
         Map<String, String> extras,
         long registeredMillis,
         long upMillis,
@@ -106,7 +110,7 @@ public record Instance(
 
     /**
      * The status that clients see. An override replaces a reported {@code UP} or {@code OUT_OF_SERVICE}. {@code UP}
-     * becomes {@code DOWN} if the heartbeat is overdue, if the node is down or, unless it is an override, if the health check fails.
+     * becomes {@code DOWN} if the heartbeat is overdue, if the node is down or, unless it is an override, if a check is critical.
      */
     @JsonIgnore
     public InstanceStatus effectiveStatus() {
@@ -114,7 +118,55 @@ public record Instance(
         if (override != null && (status == InstanceStatus.UP || status == InstanceStatus.OUT_OF_SERVICE)) {
             return override == InstanceStatus.UP && isUnreachable ? InstanceStatus.DOWN : override;
         }
-        return status == InstanceStatus.UP && (!healthy || isUnreachable) ? InstanceStatus.DOWN : status;
+        return status == InstanceStatus.UP && (nodeDown || checkStatus() == CheckStatus.CRITICAL)
+                ? InstanceStatus.DOWN
+                : status;
+    }
+
+    /** The worst status of its checks and its heartbeat. */
+    @JsonIgnore
+    public CheckStatus checkStatus() {
+        CheckStatus worst = healthy && !isHeartbeatOverdue() ? CheckStatus.PASSING : CheckStatus.CRITICAL;
+        for (Check one : checks) {
+            worst = worst.worst(one.status());
+        }
+        return worst;
+    }
+
+    /** The check with this id; null if it has none. */
+    public @Nullable Check findCheck(String checkId) {
+        for (Check one : checks) {
+            if (one.id().equals(checkId)) {
+                return one;
+            }
+        }
+        return null;
+    }
+
+    /** The instance with one more check, or with this one in place of that with the same id. */
+    public Instance withCheck(Check added) {
+        List<Check> all = new ArrayList<>(checks);
+        Check old = findCheck(added.id());
+        if (old == null) {
+            all.add(added);
+        } else {
+            all.set(all.indexOf(old), added);
+        }
+        return toBuilder().checks(all).build();
+    }
+
+    /** The instance without a check. */
+    public Instance withoutCheck(String checkId) {
+        return toBuilder()
+                .checks(checks.stream().filter(one -> !one.id().equals(checkId)).toList())
+                .build();
+    }
+
+    /** The instance with each of its checks changed; itself if that changes nothing. */
+    public Instance withEachCheck(UnaryOperator<Check> update) {
+        List<Check> updated =
+                checks.isEmpty() ? checks : checks.stream().map(update).toList();
+        return updated.equals(checks) ? this : toBuilder().checks(updated).build();
     }
 
     /** Whether its heartbeat timeout has passed. */
@@ -136,8 +188,13 @@ public record Instance(
 
     /** The instance with its heartbeat timeout marked as passed or not; unchanged if it has none. */
     public Instance withTimedOut(boolean isTimedOut) {
-        return silence == null || silence.isOver() == isTimedOut
-                ? this
+        if (silence == null || silence.isOver() == isTimedOut) {
+            return this;
+        }
+        return checks.stream().anyMatch(Check::usesInstanceLease)
+                ? withEachCheck(one -> !one.usesInstanceLease()
+                        ? one
+                        : isTimedOut ? one.asExpired() : one.withResult(CheckStatus.PASSING, one.reportedOutput()))
                 : toBuilder().silence(silence.withElapsed(isTimedOut)).build();
     }
 

@@ -3,7 +3,13 @@ package io.fairlead.server.service.registry;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds an {@link Instance}, with defaults for the values that are not set. */
@@ -29,6 +35,7 @@ public final class InstanceBuilder {
     private long ttlSeconds;
     private @Nullable HeartbeatTimeout silence;
     private @Nullable HealthCheck check;
+    private List<Check> checks = List.of();
     private Map<String, String> extras = Map.of();
     private long registeredMillis;
     private long upMillis;
@@ -57,6 +64,7 @@ public final class InstanceBuilder {
         ttlSeconds = from.ttlSeconds();
         silence = from.silence();
         check = from.check();
+        checks = from.checks();
         extras = from.extras();
         registeredMillis = from.registeredMillis();
         upMillis = from.upMillis();
@@ -191,6 +199,36 @@ public final class InstanceBuilder {
         return this;
     }
 
+    /** Replaces all checks, together with the values that were derived from the previous ones. */
+    public InstanceBuilder checks(List<Check> value) {
+        if (checks.stream().anyMatch(Check::usesInstanceLease)) {
+            silence = null;
+            ttlSeconds = 0;
+        }
+        if (!definitionsOfField(value).equals(definitionsOfField(checks))) {
+            check = null;
+        }
+        healthy |= !checks.isEmpty();
+        checks = List.copyOf(value);
+        return this;
+    }
+
+    private static List<CheckSpec> definitionsOfField(List<Check> checks) {
+        return checks.stream()
+                .filter(one -> LegacyChecks.isOfField(one.id()))
+                .map(Check::definition)
+                .toList();
+    }
+
+    @JsonProperty("checks")
+    InstanceBuilder storedChecks(List<Check> value) {
+        if (value.stream().anyMatch(one -> one == null)) {
+            throw new IllegalArgumentException("'checks' must be a list of objects");
+        }
+        checks = List.copyOf(value);
+        return this;
+    }
+
     /** See {@link Instance#extras}. */
     @JsonProperty
     public InstanceBuilder extras(Map<String, String> value) {
@@ -239,6 +277,10 @@ public final class InstanceBuilder {
      * @throws IllegalArgumentException if a value is invalid
      */
     public Instance build() {
+        addLegacyChecks();
+        if (!checks.isEmpty()) {
+            deriveFromChecks();
+        }
         ReportedValues own = storedReported != null || overrides.isEmpty()
                 ? storedReported
                 : new ReportedValues(status, weight, zone, metadata);
@@ -260,6 +302,7 @@ public final class InstanceBuilder {
                 ttlSeconds,
                 silence,
                 check,
+                checks,
                 extras,
                 registeredMillis,
                 upMillis,
@@ -268,5 +311,65 @@ public final class InstanceBuilder {
                 overrides.isEmpty() ? null : own,
                 node,
                 nodeDown);
+    }
+
+    /** Makes the list complete, so that no other code needs to know the older forms. */
+    private void addLegacyChecks() {
+        if (check == null && silence == null) {
+            return;
+        }
+        Check result = LegacyChecks.probeResult(healthy, registeredMillis != 0);
+        List<Check> ofExtras = checks.isEmpty() ? LegacyChecks.ofExtras(extras, silence, result) : List.of();
+        if (!ofExtras.isEmpty()) {
+            status = status == InstanceStatus.DOWN && LegacyChecks.isReportedCritical(extras)
+                    ? InstanceStatus.UP
+                    : status;
+            Map<String, String> others = new HashMap<>(extras);
+            LegacyChecks.EXTRAS.forEach(others::remove);
+            extras = PackedMap.of(others);
+            checks = ofExtras.stream().filter(distinctIds()).toList();
+            check = null;
+        } else if (check != null) {
+            List<Check> all = new ArrayList<>(LegacyChecks.ofField(check, host, port != 0 ? port : securePort, result));
+            for (Check one : checks) {
+                all.replaceAll(part -> part.id().equals(one.id()) ? part.replacing(one) : part);
+                if (!LegacyChecks.isOfField(one.id())) {
+                    all.add(one);
+                }
+            }
+            checks = List.copyOf(all);
+        }
+    }
+
+    private static Predicate<Check> distinctIds() {
+        Set<String> ids = new HashSet<>();
+        return one -> ids.add(one.id());
+    }
+
+    /** The first TTL check of an instance that has no heartbeats of its own becomes its heartbeat. */
+    private void deriveFromChecks() {
+        RegistryLimits.CHECKS.check(checks.size());
+        if (!checks.stream().allMatch(distinctIds())) {
+            throw new IllegalArgumentException("two checks of the instance have the same id");
+        }
+        Check heartbeat = checks.stream()
+                .filter(Check::usesInstanceLease)
+                .findFirst()
+                .or(() -> checks.stream()
+                        .filter(one ->
+                                one.kind() == CheckKind.TTL && one.timer() == 0 && ttlSeconds == 0 && silence == null)
+                        .findFirst())
+                .orElse(null);
+        if (heartbeat != null) {
+            checks = checks.stream()
+                    .map(one -> one.withTimer(one.equals(heartbeat) ? Check.INSTANCE_TIMER : Math.max(0, one.timer())))
+                    .toList();
+            CheckSpec spec = heartbeat.definition();
+            silence = new HeartbeatTimeout(LegacyChecks.seconds(spec.ttlMillis()), heartbeat.expired());
+            ttlSeconds = spec.deregisterAfterMillis() == 0
+                    ? 0
+                    : LegacyChecks.seconds(spec.ttlMillis() + spec.deregisterAfterMillis());
+        }
+        healthy = checks.stream().noneMatch(one -> one.status() == CheckStatus.CRITICAL && !one.usesInstanceLease());
     }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class InstanceChange {
     private final StoredInstance before;
     private final Instance after;
+    private final CheckSecrets secrets;
     private final long lease;
     private final boolean hasOverridesKey;
 
@@ -24,9 +25,12 @@ public final class InstanceChange {
      */
     InstanceChange(StoredInstance before, Instance after, long lease, boolean hasOverridesKey) {
         this.before = before;
-        this.after = hasOverridesKey || after.overrides() == null
-                ? after
-                : InstanceJson.read(InstanceJson.writeMerged(after).toByteArray());
+        this.secrets = before.secrets().updatedFrom(after);
+        this.after =
+                hasOverridesKey || (after.overrides() == null && after.checks().isEmpty())
+                        ? after.withEachCheck(
+                                check -> check.withDefinition(check.definition().withoutSecrets()))
+                        : InstanceJson.read(InstanceJson.writeMerged(after).toByteArray());
         this.lease = lease;
         this.hasOverridesKey = hasOverridesKey;
     }
@@ -36,6 +40,7 @@ public final class InstanceChange {
         Instance old = before.instance();
         return old != null
                 && lease == before.lease()
+                && secrets.equals(before.secrets())
                 && (!hasOverridesKey || before.retained().equals(after.overridesOrNone()))
                 && old.equals(after.toBuilder().change(old.change()).build());
     }
@@ -45,7 +50,22 @@ public final class InstanceChange {
         addConditions(write, before, hasOverridesKey ? after.overridesOrNone() : null);
         if (!isEmpty()) {
             write.getTxnBuilder().addSuccess(StoreOps.put(before.recordKey().toStringUtf8(), serialize(), lease));
+            CheckLeases.addTo(write, before.instance(), after);
+            String secretsKey = CheckSecrets.keyOf(before.key());
+            if (!secrets.requests().isEmpty()) {
+                write.getTxnBuilder().addSuccess(StoreOps.put(secretsKey, InstanceJson.write(secrets), lease));
+            } else if (!before.secrets().requests().isEmpty()) {
+                write.getTxnBuilder().addSuccess(StoreOps.delete(secretsKey));
+            }
         }
+    }
+
+    /** Whether there are headers or bodies that the store does not have. */
+    boolean addsSecrets() {
+        return !before.secrets()
+                .requests()
+                .entrySet()
+                .containsAll(secrets.requests().entrySet());
     }
 
     ByteString serialize() {

@@ -23,9 +23,10 @@ public final class InstanceJson {
 
     private InstanceJson() {}
 
-    /** Writes the format of feature level 1: the values that clients see, without the separate override fields. */
+    /** Writes the format of feature level 1: the values that clients see, without the separate override fields, and no list of checks. */
     static ByteString writeMerged(Instance instance) {
         ObjectNode json = Json.MAPPER.valueToTree(instance);
+        LegacyChecks.rewrite(instance, json);
         return write(json.remove(OVERRIDE_FIELDS));
     }
 

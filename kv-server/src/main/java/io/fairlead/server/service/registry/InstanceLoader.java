@@ -100,13 +100,17 @@ final class InstanceLoader {
     /** The instance that a lease belongs to; null if it has any key that is not of that instance, such as a lock. */
     static @Nullable Instance ofLease(KvStore store, long lease) {
         List<ByteString> keys = new ArrayList<>();
-        store.leaseKeys(lease, key -> keys.add(ByteString.copyFrom(key)) && keys.size() < 3);
+        store.leaseKeys(lease, key -> keys.add(ByteString.copyFrom(key)) && keys.size() < 4);
         if (keys.isEmpty() || !keys.get(0).startsWith(ByteString.copyFromUtf8(InstanceKey.KEY_PREFIX))) {
             return null;
         }
         try {
             InstanceKey key = InstanceKey.parse(keys.get(0));
-            return List.of(key.storeKey(), ConnectionCountStore.keyOf(key)).containsAll(keys)
+            return List.of(
+                                    key.storeKey(),
+                                    ConnectionCountStore.keyOf(key),
+                                    ByteString.copyFromUtf8(CheckSecrets.keyOf(key)))
+                            .containsAll(keys)
                     ? StoredInstance.read(store, key).instance()
                     : null;
         } catch (IllegalArgumentException e) {

@@ -15,7 +15,9 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.UpdateQueues;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -94,7 +96,8 @@ final class InstanceWriter {
             @Nullable FencingToken fencingToken,
             Function<StoredInstance, @Nullable Instance> update) {
         return run(key, fencingToken, stored -> {
-            Instance after = update.apply(stored);
+            Instance updated = update.apply(stored);
+            Instance after = updated == null ? null : CheckLeases.assign(stored.instance(), updated, replica::randomId);
             return after == null
                     ? confirmUnchanged(caller, stored, UpdateResult.NONE)
                     : authorizeAliases(caller, stored, after)
@@ -156,7 +159,8 @@ final class InstanceWriter {
     }
 
     /** The write that would register {@code after}. */
-    AtomicWriteRequest registration(StoredInstance stored, Instance after) {
+    AtomicWriteRequest registration(StoredInstance stored, Instance merged) {
+        Instance after = CheckLeases.assign(stored.instance(), merged, replica::randomId);
         long lease = leaseFor(stored, after);
         InstanceChange change = new InstanceChange(stored, after, lease, separatesOverrides(stored));
         return toWrite(Kind.REGISTRATION, stored, after, lease, change).build();
@@ -164,8 +168,8 @@ final class InstanceWriter {
 
     private AtomicWriteRequest.Builder toWrite(
             Kind kind, StoredInstance stored, Instance after, long lease, InstanceChange change) {
-        AtomicWriteRequest.Builder write =
-                AtomicWriteRequest.newBuilder().setIgnoresQuota(isQuotaExempt(kind, stored.instance(), after));
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder()
+                .setIgnoresQuota(isQuotaExempt(kind, stored.instance(), after) && !change.addsSecrets());
         change.addTo(write);
         if (lease != stored.lease() && lease != 0) {
             write.addGrantsBuilder()
@@ -186,8 +190,14 @@ final class InstanceWriter {
         if (old == null || !old.metadata().equals(after.metadata())) {
             return false;
         }
-        return kind != Kind.REGISTRATION
+        return (kind != Kind.REGISTRATION && withoutResults(old).equals(withoutResults(after)))
                 || InstanceJson.write(after).size() <= InstanceJson.write(old).size() + SAME_SIZE_BYTES;
+    }
+
+    private static List<Check> withoutResults(Instance instance) {
+        return instance.checks().stream()
+                .map(check -> check.withResult(CheckStatus.PASSING, "").withTimer(0))
+                .toList();
     }
 
     /**
@@ -219,6 +229,10 @@ final class InstanceWriter {
                 write.addRemovalsBuilder()
                         .setKey(stored.recordKey())
                         .setLastValue(new InstanceChange(stored, after, 0, separates).serialize());
+                CheckLeases.addTo(write, old, null);
+                if (!stored.secrets().requests().isEmpty()) {
+                    write.getTxnBuilder().addSuccess(StoreOps.delete(CheckSecrets.keyOf(key)));
+                }
                 if (stored.lease() == 0) {
                     write.addRemovalsBuilder().setKey(ConnectionCountStore.keyOf(key));
                 } else {

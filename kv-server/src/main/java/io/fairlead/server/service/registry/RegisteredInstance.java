@@ -19,6 +19,7 @@ public record RegisteredInstance(Instance instance, long lease, long revision, l
     /** {@return an estimate of the heap that this instance uses} */
     public long heapBytes() {
         return 400
+                + instance.checks().stream().mapToLong(HeapSizes::of).sum()
                 + Stream.of(instance.metadata(), instance.extras())
                         .flatMap(entries -> entries.entrySet().stream())
                         .mapToLong(entry ->

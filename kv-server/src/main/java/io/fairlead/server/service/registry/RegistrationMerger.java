@@ -10,7 +10,8 @@ final class RegistrationMerger {
     static Instance merge(StoredInstance stored, Instance reported, ChangeInfo change) {
         Instance old = stored.instance();
         long upMillis = reported.status() == InstanceStatus.UP ? change.atMillis() : 0;
-        InstanceBuilder merged = reported.toBuilder().change(change);
+        InstanceBuilder merged = (old == null ? reported : keepingResults(old, reported))
+                .toBuilder().change(change);
         if (old == null) {
             // Eureka's clients and servers pass on a status override that they have seen elsewhere.
             return merged.overrides(stored.retained().isEmpty() ? reported.overridesOrNone() : stored.retained())
@@ -19,11 +20,18 @@ final class RegistrationMerger {
                     .build();
         }
         return merged.overrides(old.overridesOrNone())
-                .healthy(old.healthy() || reported.check() == null)
+                .healthy(true)
                 .silence(heartbeatTimeout(old, reported))
                 .registeredMillis(old.registeredMillis())
                 .upMillis(old.upMillis() != 0 ? old.upMillis() : upMillis)
                 .build();
+    }
+
+    private static Instance keepingResults(Instance old, Instance reported) {
+        return reported.withEachCheck(check -> {
+            Check before = old.findCheck(check.id());
+            return before == null ? check : check.replacing(before);
+        });
     }
 
     /** A registration ends a heartbeat timeout, unless the instance is to be unhealthy until its first heartbeat. */

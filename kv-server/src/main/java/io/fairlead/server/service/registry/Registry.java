@@ -180,10 +180,14 @@ public final class Registry {
         if (known == null || known.lease() == 0 || known.instance().isHeartbeatOverdue()) {
             return CompletableFuture.completedFuture(false);
         }
-        CompletionStage<Boolean> renewed = heartbeats.renew(caller, Need.writing(key.range()), known.lease());
-        if (known.instance().silence() == null) {
-            return renewed;
-        }
+        return known.instance().silence() == null
+                ? heartbeats.renew(caller, Need.writing(key.range()), known.lease())
+                : renewIfUnchanged(caller, key, known, known.lease());
+    }
+
+    private CompletionStage<Boolean> renewIfUnchanged(
+            Caller caller, InstanceKey key, RegisteredInstance known, long lease) {
+        CompletionStage<Boolean> renewed = heartbeats.renew(caller, Need.writing(key.range()), lease);
         // The leader may have recorded a heartbeat timeout that this member has not applied yet.
         return renewed.thenCompose(leaseExists -> replica.read(
                 Caller.SERVER,
@@ -206,6 +210,68 @@ public final class Registry {
                                 null,
                                 updateFunction(caller, reason, old -> change.apply(old.withTimedOut(false)))))
                 .thenApply(Objects::nonNull);
+    }
+
+    /**
+     * Adds a check to an instance, or replaces the one with the same id. A probed or TTL check that replaces one of its
+     * kind keeps that one's status.
+     *
+     * @return the instance as it is now; null if there is none
+     */
+    public CompletionStage<@Nullable RegisteredInstance> putCheck(Caller caller, InstanceKey key, Check check) {
+        return change(caller, key, "check '" + check.id() + "' registered", old -> {
+            Check before = old.findCheck(check.id());
+            return old.withCheck(before == null ? check : check.replacing(before));
+        });
+    }
+
+    /** Removes a check, if the instance has it. Returns the instance as it is now; null if there is none. */
+    public CompletionStage<@Nullable RegisteredInstance> removeCheck(Caller caller, InstanceKey key, String checkId) {
+        return change(caller, key, "check '" + checkId + "' removed", old -> old.withoutCheck(checkId));
+    }
+
+    /**
+     * Sets the status and output of a check, and restarts the time of a TTL check. A report that repeats the previous one
+     * writes no log entry.
+     *
+     * @return whether the instance has a check with this id that is not probed
+     */
+    public CompletionStage<Boolean> reportCheck(
+            Caller caller, InstanceKey key, String checkId, CheckStatus status, String output) {
+        return snapshotForWrite(caller, key)
+                .thenCompose(snapshot -> {
+                    RegisteredInstance known = snapshot.find(key);
+                    Check check = known == null ? null : known.instance().findCheck(checkId);
+                    long lease = known == null || check == null ? 0 : CheckLeases.leaseOf(known, check);
+                    return known != null
+                                    && check != null
+                                    && lease != 0
+                                    && check.equals(check.withResult(status, output))
+                            ? renewIfUnchanged(caller, key, known, lease)
+                            : CompletableFuture.completedFuture(false);
+                })
+                .thenCompose(isDone -> isDone
+                        ? CompletableFuture.completedFuture(true)
+                        : writer.read(caller, key)
+                                .thenCompose(stored -> writeReport(caller, stored, checkId, status, output)));
+    }
+
+    private CompletionStage<Boolean> writeReport(
+            Caller caller, StoredInstance stored, String checkId, CheckStatus status, String output) {
+        Instance instance = stored.instance();
+        Check check = instance == null ? null : instance.findCheck(checkId);
+        if (check == null || check.kind().isProbed()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // A lease of its own is replaced, which also defeats an expiry that the leader has decided meanwhile.
+        UnaryOperator<Instance> report = old ->
+                old.withEachCheck(one -> one.id().equals(checkId) && !one.kind().isProbed()
+                        ? one.withResult(status, output).withTimer(Math.min(0, one.timer()))
+                        : one);
+        String reason = "check '" + checkId + "' reported " + status.text();
+        return check.usesInstanceLease()
+                ? renew(caller, stored.key(), reason, report)
+                : change(caller, stored.key(), reason, report).thenApply(Objects::nonNull);
     }
 
     /** Records an instance's connection count, for the least-connections policies. */

@@ -19,6 +19,13 @@ public final class RegistryLimits {
     static final Limit FURTHER_CHECKS =
             GROUP.number("registry_further_checks", "Number of additional health checks of an instance", 7, "");
 
+    static final Limit CHECKS =
+            GROUP.number("registry_checks", "Number of health checks of an instance or a node", 64, "");
+    static final Limit CHECK_OUTPUT = GROUP.number(
+            "registry_check_output_length", "Length of a check's output", 4096, "characters", "The rest is cut off.");
+    static final Limit CHECK_REQUEST = GROUP.number(
+            "registry_check_request_length", "Length of a check's target, headers and body", 65_536, "characters");
+
     /** The health checks that the leader runs at the same time. */
     public static final Limit PROBES = GROUP.number(
             "registry_concurrent_probes", "Number of concurrent health probes", 256, "", "Further probes wait.");

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param isMalformed whether that is only a placeholder, because an etcd client has put something else there
  * @param retained the copy of its overrides
  * @param retainedRevision when that copy was written; 0 if there is none
+ * @param secrets the headers and bodies of its checks
  */
 record StoredInstance(
         InstanceKey key,
         @Nullable RegisteredInstance registered,
         boolean isMalformed,
         Overrides retained,
-        long retainedRevision) {
+        long retainedRevision,
+        CheckSecrets secrets) {
     /** The prefix of the keys of retained overrides. */
     static final String OVERRIDES_PREFIX = "@sys/registry/overrides/";
 
@@ -36,7 +38,12 @@ record StoredInstance(
                 record == null || valid != null ? valid : placeholder(key, record),
                 record != null && valid == null,
                 retained == null ? Overrides.NONE : InstanceJson.readOverrides(retained),
-                retained == null ? 0 : retained.getModRevision());
+                retained == null ? 0 : retained.getModRevision(),
+                valid != null
+                                && valid.instance().checks().stream()
+                                        .anyMatch(check -> check.definition().confidential())
+                        ? CheckSecrets.read(store, key)
+                        : CheckSecrets.NONE);
     }
 
     /** The revision of an instance's record; 0 if there is none. */
@@ -63,7 +70,8 @@ record StoredInstance(
     }
 
     /** Null also for a malformed record, which a registration replaces and other changes do not find. */
-    @Nullable Instance instance() {
+    @Nullable
+    Instance instance() {
         return registered == null || isMalformed ? null : registered.instance();
     }
 

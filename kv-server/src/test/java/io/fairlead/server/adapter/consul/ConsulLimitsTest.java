@@ -182,7 +182,7 @@ class ConsulLimitsTest {
         for (int i = 0; i < values.size(); i++) {
             String value = values.get(i);
             Map<String, String> extras =
-                    Map.of(ConsulMetadata.TAGS, value, ConsulMetadata.CHECKS, value, ConsulMetadata.ADDRESSES, value);
+                    Map.of(ConsulMetadata.TAGS, value, "consul.checks", value, ConsulMetadata.ADDRESSES, value);
             assertThat(http.send(
                                     "PUT",
                                     "/registry/v1/services/odd/instances/" + i,
