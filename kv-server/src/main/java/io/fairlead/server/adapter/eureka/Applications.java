@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.eureka;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.service.registry.Alias;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,10 +45,10 @@ record Applications(String version, String hash, List<Application> applications)
         }
 
         /** Begins the application, and returns the step that writes one instance at a time. */
-        BodySource.Step write(DocumentWriter out, ResponseFormat format) throws IOException {
+        BodySource.Step write(DocumentWriter out, Function<InstanceDelta, ObjectNode> toJson) throws IOException {
             out.beginObject("application");
             out.write("name", name);
-            return out.writeList("instance", instances.iterator(), format::instanceJson);
+            return out.writeList("instance", instances.iterator(), toJson::apply);
         }
     }
 
@@ -73,6 +75,13 @@ record Applications(String version, String hash, List<Application> applications)
     static Applications matching(RegistrySnapshot directory, Predicate<RegisteredInstance> filter) {
         return new Applications(
                 NO_VERSION, hash(visibleInstances(directory).filter(filter)), select(directory, filter));
+    }
+
+    /** The instances of all applications. */
+    List<RegisteredInstance> instances() {
+        List<RegisteredInstance> all = new ArrayList<>();
+        applications.forEach(application -> application.instances.forEach(one -> all.add(one.registered())));
+        return all;
     }
 
     private static List<Application> select(RegistrySnapshot directory, Predicate<RegisteredInstance> filter) {
@@ -119,7 +128,7 @@ record Applications(String version, String hash, List<Application> applications)
     }
 
     /** Begins the document, and returns the step that writes one instance at a time. */
-    BodySource.Step write(DocumentWriter out, ResponseFormat format) throws IOException {
+    BodySource.Step write(DocumentWriter out, Function<InstanceDelta, ObjectNode> toJson) throws IOException {
         out.beginObject("applications");
         out.write("versions__delta", version);
         out.write("apps__hashcode", hash);
@@ -134,7 +143,7 @@ record Applications(String version, String hash, List<Application> applications)
                     return true;
                 }
                 if (rest.hasNext()) {
-                    current = rest.next().write(out, format);
+                    current = rest.next().write(out, toJson);
                     return true;
                 }
                 out.endList();

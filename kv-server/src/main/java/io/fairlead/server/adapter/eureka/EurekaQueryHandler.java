@@ -1,5 +1,8 @@
 package io.fairlead.server.adapter.eureka;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.WebErrors;
@@ -18,6 +21,7 @@ import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -38,7 +42,10 @@ final class EurekaQueryHandler {
     private static final long MAP_ENTRY_BYTES = 48;
     private static final long USER_CACHE_BYTES = 256;
     private static final long SCAN_COST_BYTES = 64 << 10;
-    private static final Duration FULL_MAX_AGE = Duration.ofDays(1);
+
+    /** Heartbeats change no revision, but the full registry shows their times. */
+    private static final Duration FULL_MAX_AGE = Duration.ofSeconds(2);
+
     private static final Duration DELTA_MAX_AGE = Duration.ofSeconds(30);
 
     /** Twice the longest time that Netflix's client waits between two fetches by default. */
@@ -49,6 +56,7 @@ final class EurekaQueryHandler {
     private final Clock clock;
     private final MemoryBudget memory;
     private final RecentChanges recent;
+    private final RenewalTimes renewals;
     private final Map<CacheKey, SharedResponseCache> sharedCaches = new ConcurrentHashMap<>();
     private final BudgetedCache<CacheKey, SharedResponseCache> userCaches;
     private final BudgetedCache<Object, SharedResponseCache.Built> userResponses;
@@ -60,7 +68,8 @@ final class EurekaQueryHandler {
         }
     }
 
-    EurekaQueryHandler(Replica replica, Registry registry, Clock clock) {
+    EurekaQueryHandler(Replica replica, Registry registry, Clock clock, RenewalTimes renewals) {
+        this.renewals = renewals;
         this.replica = replica;
         this.memory = replica.memory();
         this.userCaches = new BudgetedCache<>(memory);
@@ -76,9 +85,24 @@ final class EurekaQueryHandler {
     }
 
     /** Answers a request that visits all instances, which is too slow for an event loop. */
-    private CompletionStage<WebResponse> scan(WebRequest request, Function<RegistrySnapshot, WebResponse> responder) {
+    private <T> CompletionStage<T> scan(WebRequest request, Function<RegistrySnapshot, T> responder) {
         return registry.list(request.caller(), ALL, Freshness.LOCAL)
                 .thenCompose(directory -> WorkerPools.costly(SCAN_COST_BYTES, () -> responder.apply(directory)));
+    }
+
+    /** Completes when the times of the instances' last heartbeats are as recent as this member can get them. */
+    private CompletionStage<?> refreshRenewals(ResponseFormat format, Collection<RegisteredInstance> instances) {
+        return format.isCompact() || !replica.standing().hasLeader()
+                ? completedFuture(true)
+                : renewals.refresh(instances);
+    }
+
+    private Function<InstanceDelta, ObjectNode> toJson(ResponseFormat format) {
+        return instance -> format.instanceJson(instance, renewals::lastRenewalMillis);
+    }
+
+    private ResponseFormat.BodyWriter writer(Applications applications) {
+        return (out, format) -> applications.write(out, toJson(format));
     }
 
     CompletionStage<WebResponse> allApplications(WebRequest request) {
@@ -104,7 +128,11 @@ final class EurekaQueryHandler {
                 .thenCompose(directory -> cacheFor(isDelta, format, directory.filteredBy())
                         .get(directory.revision(), () -> {
                             Applications applications = builder.apply(directory);
-                            return SharedBody.render(() -> format.source(applications::write), memory);
+                            CompletionStage<?> refreshed = refreshRenewals(format, applications.instances());
+                            // A delta carries changes to clients, so it does not wait for the leader.
+                            return (isDelta ? completedFuture(true) : refreshed)
+                                    .thenCompose(any ->
+                                            SharedBody.render(() -> format.source(writer(applications)), memory));
                         }))
                 .thenApply(body -> format.response(body.forClient(
                         request.headers().find("accept-encoding").orElse("").contains("gzip"))));
@@ -135,18 +163,21 @@ final class EurekaQueryHandler {
         String name = request.parameter("app");
         ResponseFormat format = ResponseFormat.of(request);
         return directory(request, InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name))
-                .thenApply(directory -> {
+                .thenCompose(directory -> {
                     Service service = directory.find(ServiceKey.of(name));
-                    return service == null
-                            ? WebErrors.of(404, "application not found: '" + name + "'")
-                            : format.response(Applications.Application.of(service, any -> true)::write);
+                    if (service == null) {
+                        return completedFuture(WebErrors.of(404, "application not found: '" + name + "'"));
+                    }
+                    Applications.Application application = Applications.Application.of(service, any -> true);
+                    return refreshRenewals(format, service.instances())
+                            .thenApply(any -> format.response((out, same) -> application.write(out, toJson(format))));
                 });
     }
 
     CompletionStage<WebResponse> instance(WebRequest request) {
         InstanceKey key = EurekaRoutes.instanceKey(request);
         return directory(request, key.range())
-                .thenApply(directory -> instanceResponse(request, directory.find(key), key.id()));
+                .thenCompose(directory -> instanceResponse(request, directory.find(key), key.id()));
     }
 
     /** An ID is unique only within an application, and an instance must not displace another team's by taking it. */
@@ -158,24 +189,24 @@ final class EurekaQueryHandler {
                 .thenComparingLong(one -> one.instance().registeredMillis());
         String id = request.parameter("id");
         return scan(
-                request,
-                directory -> instanceResponse(
                         request,
-                        Applications.visibleInstances(directory)
+                        directory -> Applications.visibleInstances(directory)
                                 .filter(one -> one.instance().id().equals(id))
-                                .min(ownThenOldest)
-                                .orElse(null),
-                        id));
+                                .min(ownThenOldest))
+                .thenCompose(found -> instanceResponse(request, found.orElse(null), id));
     }
 
-    private static WebResponse instanceResponse(WebRequest request, @Nullable RegisteredInstance instance, String id) {
+    private CompletionStage<WebResponse> instanceResponse(
+            WebRequest request, @Nullable RegisteredInstance instance, String id) {
         if (instance == null) {
-            return instanceNotFound(id);
+            return completedFuture(instanceNotFound(id));
         }
-        return ResponseFormat.of(request).response((out, format) -> {
-            out.write("instance", format.instanceJson(InstanceDelta.of(instance)));
-            return () -> false;
-        });
+        ResponseFormat format = ResponseFormat.of(request);
+        return refreshRenewals(format, List.of(instance))
+                .thenApply(any -> format.response((out, same) -> {
+                    out.write("instance", toJson(format).apply(InstanceDelta.of(instance)));
+                    return () -> false;
+                }));
     }
 
     static WebResponse instanceNotFound(String id) {
@@ -186,10 +217,12 @@ final class EurekaQueryHandler {
     CompletionStage<WebResponse> byVipAddress(WebRequest request, String field) {
         String vip = request.parameter("vip");
         ResponseFormat format = ResponseFormat.of(request);
-        return scan(
-                request,
-                directory -> format.response(Applications.matching(
-                        directory, one -> InstanceInfoJson.hasVipAddress(vip, one.instance(), field))::write));
+        return scan(request, directory -> {
+                    Applications found = Applications.matching(
+                            directory, one -> InstanceInfoJson.hasVipAddress(vip, one.instance(), field));
+                    return refreshRenewals(format, found.instances()).thenApply(any -> format.response(writer(found)));
+                })
+                .thenCompose(response -> response);
     }
 
     /** Lists the status overrides by instance ID. */

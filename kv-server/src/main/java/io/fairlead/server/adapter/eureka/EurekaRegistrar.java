@@ -30,8 +30,10 @@ final class EurekaRegistrar {
 
     private final Registry registry;
     private final EurekaRules rules;
+    private final RenewalTimes renewals;
 
-    EurekaRegistrar(Registry registry, EurekaRules rules) {
+    EurekaRegistrar(Registry registry, EurekaRules rules, RenewalTimes renewals) {
+        this.renewals = renewals;
         this.registry = registry;
         this.rules = rules;
     }
@@ -55,18 +57,27 @@ final class EurekaRegistrar {
                 .thenApply(registered -> true);
     }
 
-    /** Registers an instance replicated from another server, unless the stored copy is at least as recent. */
+    /**
+     * Registers an instance replicated from another server, unless the stored copy is at least as recent. A Eureka server
+     * replicates an operator's change of metadata as a registration with an unchanged timestamp.
+     */
     CompletionStage<Boolean> registerReplicated(Caller caller, Instance instance) {
         long dirty = EurekaMetadata.get(instance, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
-        return registry.register(
-                        caller,
-                        instance.key(),
-                        known -> known == null
-                                        || dirty
-                                                > EurekaMetadata.get(
-                                                        known, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP)
-                                ? instance
-                                : known.withTimedOut(false))
+        return registry.register(caller, instance.key(), known -> {
+                    long knownDirty = known == null
+                            ? NO_TIMESTAMP
+                            : EurekaMetadata.get(known, EurekaMetadata.DIRTY_TIMESTAMP, NO_TIMESTAMP);
+                    if (known == null || dirty > knownDirty) {
+                        return instance;
+                    }
+                    Instance renewed = known.withTimedOut(false);
+                    return dirty == knownDirty && EurekaMetadata.hasAny(known)
+                            ? renewed.withoutOverrides().toBuilder()
+                                    .metadata(instance.metadata())
+                                    .zone(instance.zone())
+                                    .build()
+                            : renewed;
+                })
                 .thenApply(registered -> true);
     }
 
@@ -107,7 +118,12 @@ final class EurekaRegistrar {
                             return CompletableFuture.completedFuture(false);
                         }
                     }
-                    return registry.renew(caller, key);
+                    return registry.renew(caller, key).thenApply(isKnown -> {
+                        if (isKnown && known != null) {
+                            renewals.onHeartbeat(known.lease());
+                        }
+                        return isKnown;
+                    });
                 });
     }
 

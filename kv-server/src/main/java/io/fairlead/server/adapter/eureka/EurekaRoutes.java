@@ -10,6 +10,8 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.eureka.EurekaRules;
+import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
@@ -42,8 +44,15 @@ public final class EurekaRoutes {
     /** Creates routes backed by {@code registry}. */
     public EurekaRoutes(Replica replica, Registry registry, Clock clock, EurekaRules rules) {
         this.replica = replica;
-        this.registrations = new EurekaRegistrar(registry, rules);
-        this.queries = new EurekaQueryHandler(replica, registry, clock);
+        RenewalTimes renewals = new RenewalTimes(
+                lease -> replica.timeToLive(Caller.SERVER, lease),
+                clock,
+                replica::nanoTime,
+                WorkerPools.RENDER,
+                replica.memory());
+        registry.addListener(renewals::onChanges);
+        this.registrations = new EurekaRegistrar(registry, rules, renewals);
+        this.queries = new EurekaQueryHandler(replica, registry, clock, renewals);
         this.replicationHandler = new ReplicationBatchHandler(registrations, replica.memory());
         this.replicator = new EurekaReplicator(rules.peers(), registrations, replica.memory());
     }

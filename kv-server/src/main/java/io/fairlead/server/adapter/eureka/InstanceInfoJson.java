@@ -81,7 +81,12 @@ final class InstanceInfoJson {
                 .put("lastUpdatedTimestamp", registered.instance().change().atMillis());
     }
 
+    /** For Eureka servers, which keep their own time of the last heartbeat. */
     static ObjectNode full(RegisteredInstance registered, ActionType action) {
+        return full(registered, action, registered.instance().change().atMillis());
+    }
+
+    static ObjectNode full(RegisteredInstance registered, ActionType action, long renewedMillis) {
         Instance instance = registered.instance();
         ObjectNode json = object();
         json.put("instanceId", instance.id())
@@ -98,7 +103,7 @@ final class InstanceInfoJson {
         writePort(json, instance, "securePort", instance.securePort(), 7002);
         json.put("countryId", EurekaMetadata.getInt(instance, EurekaMetadata.COUNTRY, 1, Integer.MAX_VALUE));
         writeDataCenter(json.putObject("dataCenterInfo"), instance);
-        writeLease(json.putObject("leaseInfo"), instance);
+        writeLease(json.putObject("leaseInfo"), instance, renewedMillis);
         writeMetadata(json.putObject("metadata"), instance);
         EurekaMetadata.STRING_FIELDS.forEach(url -> copyExtra(instance, url, json));
         String changed = Long.toString(instance.change().atMillis());
@@ -154,14 +159,14 @@ final class InstanceInfoJson {
         }
     }
 
-    private static void writeLease(ObjectNode json, Instance instance) {
+    private static void writeLease(ObjectNode json, Instance instance, long renewedMillis) {
         long seconds = instance.ttlSeconds() == 0 ? InstanceInfoParser.DEFAULT_TTL_SECONDS : instance.ttlSeconds();
         json.put(
                         "renewalIntervalInSecs",
                         EurekaMetadata.getInt(instance, EurekaMetadata.RENEWAL_INTERVAL, 30, Integer.MAX_VALUE))
                 .put("durationInSecs", Math.min(seconds, Integer.MAX_VALUE))
                 .put("registrationTimestamp", instance.registeredMillis())
-                .put("lastRenewalTimestamp", instance.change().atMillis())
+                .put("lastRenewalTimestamp", renewedMillis)
                 .put("evictionTimestamp", 0)
                 .put("serviceUpTimestamp", instance.upMillis());
     }

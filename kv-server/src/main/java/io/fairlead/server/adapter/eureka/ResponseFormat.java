@@ -5,9 +5,11 @@ import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.function.ToLongFunction;
 
 /**
  * The response format that a client has requested.
@@ -36,10 +38,11 @@ record ResponseFormat(boolean isJson, boolean isCompact) {
                 request.headers().find("x-eureka-accept").orElse("").equalsIgnoreCase("compact"));
     }
 
-    ObjectNode instanceJson(InstanceDelta delta) {
+    ObjectNode instanceJson(InstanceDelta delta, ToLongFunction<RegisteredInstance> renewedMillis) {
         return isCompact
                 ? InstanceInfoJson.compact(delta.registered(), delta.action())
-                : InstanceInfoJson.full(delta.registered(), delta.action());
+                : InstanceInfoJson.full(
+                        delta.registered(), delta.action(), renewedMillis.applyAsLong(delta.registered()));
     }
 
     BodySource source(BodyWriter body) {

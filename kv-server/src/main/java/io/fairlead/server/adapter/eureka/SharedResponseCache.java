@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedResponseCache {
     private static final int COOLDOWN_FACTOR = 9;
+    private static final int MIN_AGE_FACTOR = 50;
     private static final long MAX_COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long maxAgeNanos;
@@ -32,12 +33,15 @@ final class SharedResponseCache {
     private @Nullable Build next;
     private long cooldownEndNanos = System.nanoTime();
 
-    record Built(long revision, long startNanos, SharedBody body) {}
+    record Built(long revision, long expiryNanos, SharedBody body) {}
 
     private record Build(
             long revision, Supplier<CompletionStage<SharedBody>> builder, CompletableFuture<SharedBody> result) {}
 
-    /** Creates a cache whose response is valid for {@code maxAge} while the registry does not change. */
+    /**
+     * Creates a cache whose response is valid for {@code maxAge} while the registry does not change. One that is slow to
+     * build is valid for longer, so that expiry uses at most 2% of one thread.
+     */
     SharedResponseCache(Duration maxAge, MemoryBudget memory) {
         this(maxAge, new BudgetedCache<>(memory), "");
     }
@@ -56,7 +60,7 @@ final class SharedResponseCache {
      */
     synchronized CompletionStage<SharedBody> get(long minRevision, Supplier<CompletionStage<SharedBody>> builder) {
         Built built = cache.get(key);
-        if (built != null && built.revision >= minRevision && System.nanoTime() - built.startNanos < maxAgeNanos) {
+        if (built != null && built.revision >= minRevision && System.nanoTime() - built.expiryNanos < 0) {
             return completedFuture(built.body);
         }
         if (running != null && running.revision >= minRevision) {
@@ -101,10 +105,11 @@ final class SharedResponseCache {
     }
 
     private synchronized void onBuilt(Build build, long startNanos, @Nullable SharedBody body) {
-        if (body != null) {
-            cache.put(key, new Built(build.revision, startNanos, body), body.bytes());
-        }
         long now = System.nanoTime();
+        if (body != null) {
+            long expiryNanos = startNanos + Math.max(maxAgeNanos, MIN_AGE_FACTOR * (now - startNanos));
+            cache.put(key, new Built(build.revision, expiryNanos, body), body.bytes());
+        }
         cooldownEndNanos = now + Math.min(COOLDOWN_FACTOR * (now - startNanos), MAX_COOLDOWN_NANOS);
         running = null;
         if (next != null) {

@@ -65,16 +65,12 @@ class EurekaLimitsTest {
                         "eureka.isCoordinatingDiscoveryServer",
                         "?"));
         Applications.Application application = new Applications.Application("A", List.of(InstanceDelta.of(odd)));
+        ResponseFormat.BodyWriter body =
+                (out, format) -> application.write(out, one -> format.instanceJson(one, any -> 0));
 
-        byte[] xml = new ResponseFormat(false, false)
-                .response(application::write)
-                .content()
-                .plain();
+        byte[] xml = new ResponseFormat(false, false).response(body).content().plain();
         JsonNode json = Json.MAPPER
-                .readTree(ResponseFormat.JSON
-                        .response(application::write)
-                        .content()
-                        .plain())
+                .readTree(ResponseFormat.JSON.response(body).content().plain())
                 .at("/application/instance/0");
 
         assertThat(DocumentBuilderFactory.newInstance()

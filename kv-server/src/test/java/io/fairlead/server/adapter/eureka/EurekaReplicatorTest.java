@@ -109,6 +109,17 @@ class EurekaReplicatorTest {
     }
 
     @Test
+    void metadata_that_an_operator_sets_on_a_peer_arrives() {
+        register(here, "EDITED", ",\"lastDirtyTimestamp\":2000");
+        String register = "{\"appName\":\"EDITED\",\"id\":\"a\",\"action\":\"Register\",\"instanceInfo\":";
+
+        tell(register + instance("EDITED", ",\"lastDirtyTimestamp\":2000,\"metadata\":{\"k\":\"new\"}") + "}");
+        tell(register + instance("EDITED", ",\"lastDirtyTimestamp\":1000,\"metadata\":{\"k\":\"old\"}") + "}");
+
+        assertThat(here.send("GET", "/eureka/apps/EDITED/a").body()).contains("<k>new</k>");
+    }
+
+    @Test
     void each_message_is_answered_in_its_place_also_those_that_are_wrong() {
         String register = "{\"appName\":\"PLACED\",\"id\":\"a\",\"action\":\"Register\",\"instanceInfo\":"
                 + instance("PLACED", "") + "}";
