@@ -34,6 +34,10 @@ public final class DnsInput {
                         query("web.fairlead.", Type.TXT),
                         query("_web._tcp.public.fairlead.", Type.SRV),
                         query("7f000001.addr.fairlead.", Type.ANY),
+                        query("v1.web.service.dc1.consul.", Type.SRV),
+                        query("_web._tcp.consul.", Type.ANY),
+                        query("127.0.0.1.node.consul.", Type.TXT),
+                        query("1.0.0.127.in-addr.arpa.", Type.PTR),
                         query("fairlead.", Type.SOA)),
                 DnsInput::send));
     }

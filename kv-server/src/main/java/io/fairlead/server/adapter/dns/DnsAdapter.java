@@ -6,6 +6,7 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.service.registry.Catalog;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistrySnapshot;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.DClass;
+import org.xbill.DNS.ExtendedFlags;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
@@ -37,25 +39,31 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * The DNS adapter. Answers queries for the registry's zone from local state, with or without a leader. It never
+ * The DNS adapter. Answers queries for the zones {@code fairlead} and {@code consul} from local state, with or without a leader. It never
  * forwards or recurses.
  */
 public final class DnsAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(DnsAdapter.class);
-    private static final int TRUNCATED = 2;
     private static final int PLAIN_UDP_BYTES = 512;
-    private static final int MAX_UDP_BYTES = DnsLimits.UDP_RESPONSE.maxInt();
+    private static final int OPT_BYTES = 11;
 
-    /** The zone is rebuilt no sooner than this multiple of its build time, which matters only for a huge registry. */
+    /** The payload size that this server offers for queries. It avoids IP fragmentation. */
+    private static final int OFFERED_UDP_BYTES = 1232;
+
+    /** The zones are rebuilt no sooner than this multiple of their build time, which matters only for a huge registry. */
     private static final int REBUILD_PAUSE_FACTOR = 4;
 
     private static final long QUICK_BUILD_NANOS = 20_000_000;
+    private static final long MEMBER_CHECK_NANOS = 1_000_000_000;
 
     private final Registry registry;
     private final String user;
+    private final String datacenter;
+    private final boolean truncatesConsulResponses;
     private final MemoryBudget budget;
-    private volatile @Nullable DnsZone zone;
+    private volatile @Nullable DnsResolver zones;
     private volatile long nextBuildNanos;
+    private long nextMemberCheckNanos = System.nanoTime();
 
     private record DnsCaller(String commonName, String address) implements Caller {
         @Override
@@ -80,19 +88,25 @@ public final class DnsAdapter {
         }
     }
 
-    /** Creates the adapter for a registry. */
-    public DnsAdapter(Registry registry, DnsRules rules, MemoryBudget budget) {
+    DnsAdapter(
+            Registry registry,
+            DnsRules rules,
+            String datacenter,
+            boolean truncatesConsulResponses,
+            MemoryBudget budget) {
+        this.datacenter = datacenter;
+        this.truncatesConsulResponses = truncatesConsulResponses;
         this.budget = budget;
         this.registry = registry;
         this.user = rules.user();
         nextBuildNanos = System.nanoTime();
-        registry.whenStale(this::releaseStaleZone);
+        registry.whenStale(this::releaseStaleZones);
     }
 
-    /** A zone that the next query would not use must not keep its snapshot alive until then. Called on any thread. */
-    private void releaseStaleZone() {
+    /** Zones that the next query would not use must not keep their snapshot alive until then. Called on any thread. */
+    private void releaseStaleZones() {
         if (registry.isDropped() || System.nanoTime() - nextBuildNanos >= 0) {
-            zone = null;
+            zones = null;
         }
     }
 
@@ -137,25 +151,40 @@ public final class DnsAdapter {
             DnsLimits.QUERY_RECORDS.check(
                     (long) header.getChar(4) + header.getChar(6) + header.getChar(8) + header.getChar(10));
             Message query = new Message(bytes);
-            if (query.getOPT() != null) {
-                maxBytes = Math.max(
-                        maxBytes, Math.min(MAX_UDP_BYTES, query.getOPT().getPayloadSize()));
+            OPTRecord edns = query.getOPT();
+            if (edns != null) {
+                maxBytes = Math.max(maxBytes, Math.min(DnsLimits.UDP_RESPONSE.maxInt(), edns.getPayloadSize()));
             }
-            handleQuery(query, new DnsCaller(user, NetUtil.toSocketAddressString(from)), response, maxBytes);
-            if (query.getOPT() != null) {
-                response.addRecord(new OPTRecord(MAX_UDP_BYTES, 0, 0), Section.ADDITIONAL);
+            Caller caller = new DnsCaller(user, NetUtil.toSocketAddressString(from));
+            if (isAnswerable(query, response)
+                    && !resolve(query.getQuestion(), caller, response, maxBytes - (edns == null ? 0 : OPT_BYTES))) {
+                onIncomplete(response, isTcp);
+            }
+            if (edns != null) {
+                int upperRcodeBits = edns.getVersion() == 0 ? 0 : Rcode.BADVERS >>> 4;
+                response.addRecord(
+                        new OPTRecord(OFFERED_UDP_BYTES, upperRcodeBits, 0, edns.getFlags() & ExtendedFlags.DO),
+                        Section.ADDITIONAL);
             }
         } catch (IOException | RuntimeException e) {
             response.getHeader().setRcode(Rcode.FORMERR);
         }
-        byte[] wire = response.toWire(maxBytes);
-        if ((wire[2] & TRUNCATED) != 0) {
-            DnsLimits.UDP_RESPONSE.count();
-        }
-        return Optional.of(wire);
+        return Optional.of(response.toWire());
     }
 
-    private void handleQuery(Message query, Caller caller, Message response, int maxBytes) {
+    /** Consul does not set the flag by default, so its clients may be unable to use TCP, or drop such a response. */
+    private void onIncomplete(Message response, boolean isTcp) {
+        (isTcp ? DnsLimits.INSTANCES : DnsLimits.UDP_RESPONSE).count();
+        boolean isSelectionEnough = !truncatesConsulResponses
+                && response.getQuestion().getName().subdomain(ConsulZone.ORIGIN)
+                && !response.getSection(Section.ANSWER).isEmpty();
+        if (!isTcp && !isSelectionEnough) {
+            response.getHeader().setFlag(Flags.TC);
+        }
+    }
+
+    /** Copies the question to the response, and sets the error if this server does not answer it. */
+    private static boolean isAnswerable(Message query, Message response) {
         Header header = response.getHeader();
         header.setOpcode(query.getHeader().getOpcode());
         if (query.getHeader().getFlag(Flags.RD)) {
@@ -163,41 +192,60 @@ public final class DnsAdapter {
         }
         if (query.getSection(Section.QUESTION).size() != 1) {
             header.setRcode(Rcode.FORMERR);
-            return;
+            return false;
         }
         Record question = query.getQuestion();
         response.addRecord(question, Section.QUESTION);
+        if (query.getOPT() != null && query.getOPT().getVersion() != 0) {
+            return false; // BADVERS is in the OPT record.
+        }
         if (header.getOpcode() != Opcode.QUERY || question.getType() == Type.AXFR || question.getType() == Type.IXFR) {
             header.setRcode(Rcode.NOTIMP);
-        } else if (question.getDClass() != DClass.IN || !question.getName().subdomain(DnsZone.ORIGIN)) {
+        } else if (question.getDClass() != DClass.IN || !DnsResolver.serves(question.getName())) {
             header.setRcode(Rcode.REFUSED);
-        } else {
-            try {
-                zone(caller).resolve(question, response, maxBytes);
-            } catch (CompletionException e) {
-                header.setRcode(e.getCause() instanceof AuthException ? Rcode.REFUSED : Rcode.SERVFAIL);
-            }
+        }
+        return header.getRcode() == Rcode.NOERROR;
+    }
+
+    /** Returns whether all answers fit. */
+    private boolean resolve(Record question, Caller caller, Message response, int maxBytes) {
+        try {
+            return zones(caller).resolve(question, response, maxBytes);
+        } catch (CompletionException e) {
+            response.getHeader().setRcode(e.getCause() instanceof AuthException ? Rcode.REFUSED : Rcode.SERVFAIL);
+            return true;
         }
     }
 
     /** The join does not block: a local read by a caller without a token completes synchronously. */
-    private DnsZone zone(Caller caller) {
+    private DnsResolver zones(Caller caller) {
         RegistrySnapshot snapshot = registry.list(caller, InstanceKey.all(), Freshness.LOCAL)
                 .toCompletableFuture()
                 .join();
         long start = System.nanoTime();
-        DnsZone current = zone;
+        DnsResolver current = zones;
         if (current == null
-                || !current.snapshot().isFilteredLike(snapshot)
-                || (current.snapshot().unfiltered() != snapshot.unfiltered() && start - nextBuildNanos >= 0)) {
-            current = new DnsZone(snapshot);
-            zone = current;
+                || haveMembersChanged(current.catalog(), start)
+                || !current.catalog().snapshot().isFilteredLike(snapshot)
+                || (current.catalog().snapshot().unfiltered() != snapshot.unfiltered()
+                        && start - nextBuildNanos >= 0)) {
+            current = new DnsResolver(registry.catalog(snapshot), datacenter);
+            zones = current;
             long nanos = System.nanoTime() - start;
             nextBuildNanos = start + REBUILD_PAUSE_FACTOR * Math.max(0, nanos - QUICK_BUILD_NANOS);
         }
         if (registry.isDropped()) {
-            zone = null; // It was dropped during the build.
+            zones = null; // It was dropped during the build.
         }
         return current;
+    }
+
+    /** Listing the members costs more than a query, so it is done once per second. */
+    private boolean haveMembersChanged(Catalog catalog, long now) {
+        if (now - nextMemberCheckNanos < 0) {
+            return false;
+        }
+        nextMemberCheckNanos = now + MEMBER_CHECK_NANOS;
+        return !registry.catalog(catalog.snapshot()).members().equals(catalog.members());
     }
 }

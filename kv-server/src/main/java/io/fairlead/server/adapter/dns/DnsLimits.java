@@ -17,12 +17,12 @@ final class DnsLimits {
     static final Limit QUEUED =
             GROUP.number("dns_queued_queries", "Number of queued queries of a TCP connection", 256, "", CLOSED);
 
-    /** A payload size that avoids IP fragmentation. */
+    /** The largest payload of a UDP datagram over IPv4. */
     static final Limit UDP_RESPONSE = GROUP.bytes(
             "dns_udp_response_bytes",
-            "Size of a response over UDP",
-            1232,
-            "It is truncated, and the client retries over TCP.");
+            "Size of a response over UDP, if the client offers that much with EDNS",
+            65_507,
+            "The response has as many records as fit. The limit is lower if the client offers less.");
 
     /** As many SRV records as TCP carries in one message. */
     static final Limit INSTANCES = GROUP.number(

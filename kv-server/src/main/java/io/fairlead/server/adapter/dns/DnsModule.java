@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.dns;
 
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.adapter.shared.Datacenter;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.common.option.Option;
@@ -17,7 +18,7 @@ public final class DnsModule implements AdapterModule {
             "dns-port",
             ValueType.NUMBER,
             "0",
-            "UDP and TCP port for DNS queries for SERVICE.NAMESPACE.fairlead. 0 disables DNS.");
+            "UDP and TCP port for DNS queries for SERVICE.NAMESPACE.fairlead and SERVICE.service.consul. 0 disables DNS.");
     private static final Option USER = Option.of(
             "dns-user",
             ValueType.TEXT,
@@ -25,10 +26,16 @@ public final class DnsModule implements AdapterModule {
             "User whose permissions apply to DNS queries, which carry no credentials. Used only when authentication"
                     + " is enabled. Without this option, the anonymous role of dns applies. If there is"
                     + " none, all DNS queries are refused.");
+    private static final Option TRUNCATE = Option.of(
+            "dns-consul-truncate",
+            ValueType.SWITCH,
+            "false",
+            "If true, a UDP response for a .consul name that lacks records is marked as truncated, so that the client"
+                    + " retries over TCP. This is Consul's enable_truncate. Responses for .fairlead names are always marked.");
 
     @Override
     public List<Option> options() {
-        return List.of(PORT, USER);
+        return List.of(PORT, USER, TRUNCATE);
     }
 
     @Override
@@ -53,8 +60,12 @@ public final class DnsModule implements AdapterModule {
             return;
         }
         SocketServer server = context.host().socketServer("dns", false);
-        DnsAdapter adapter =
-                new DnsAdapter(context.registry(), rules, context.replica().memory());
+        DnsAdapter adapter = new DnsAdapter(
+                context.registry(),
+                rules,
+                Datacenter.name(context.options()),
+                context.options().isOn(TRUNCATE),
+                context.replica().memory());
         for (HostPortUrl address : context.config().onClientHosts(rules.port())) {
             server.listen(address, adapter::serveTcp);
             server.listenUdp(address, adapter.udpHandler());

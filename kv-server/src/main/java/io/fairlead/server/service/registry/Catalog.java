@@ -215,6 +215,13 @@ public final class Catalog {
         return Stream.concat(member(node).map(Catalog::memberInstance).stream(), on(node));
     }
 
+    /** The stored instances that have an address other than their node's, the oldest first. */
+    public Stream<RegisteredInstance> instancesAt(String address) {
+        return snapshot.search(CatalogTerms.host(address))
+                .filter(one -> includes(one.instance()) && one.instance().host().equalsIgnoreCase(address))
+                .sorted(OLDEST_FIRST);
+    }
+
     private Stream<RegisteredInstance> on(String node) {
         return snapshot.instancesOn(node);
     }

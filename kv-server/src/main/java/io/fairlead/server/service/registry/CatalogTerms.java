@@ -34,6 +34,11 @@ final class CatalogTerms {
         return hash(4, addressOrId, "");
     }
 
+    /** The instances that have an address of their own. */
+    static int host(String address) {
+        return hash(0, address, "");
+    }
+
     /** The factor keeps "host1" with "web2" apart from "host2" with "web1". */
     private static int hash(int kind, String scope, String id) {
         return (Node.folded(scope).hashCode() * 0x9E37_79B1 + id.hashCode()) * 5 + kind;
@@ -57,6 +62,10 @@ final class CatalogTerms {
             terms.add(all(scope)).add(service(scope, instance.serviceId()));
             checkIds.forEach(id -> terms.add(check(scope, id)));
         });
+        if (!instance.host().equals(instance.nodeName())
+                && (instance.node() == null || !instance.node().inheritsAddress())) {
+            terms.add(host(instance.host()));
+        }
         return terms.build().distinct().toArray();
     }
 

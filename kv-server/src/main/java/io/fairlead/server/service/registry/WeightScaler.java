@@ -1,6 +1,8 @@
 package io.fairlead.server.service.registry;
 
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.DoubleToIntFunction;
 import java.util.function.ToIntFunction;
 
 /** Scales weights for protocols that support only integers. */
@@ -12,11 +14,16 @@ public final class WeightScaler {
      * they are unchanged.
      */
     public static ToIntFunction<Instance> toIntegers(Collection<Instance> instances, int max) {
-        boolean areIntegers =
-                instances.stream().allMatch(instance -> instance.weight() == Math.rint(instance.weight()));
+        DoubleToIntFunction scale =
+                toIntegers(instances.stream().mapToDouble(Instance::weight).toArray(), max);
+        return instance -> scale.applyAsInt(instance.weight());
+    }
+
+    /** As above, for plain weights. */
+    public static DoubleToIntFunction toIntegers(double[] weights, int max) {
+        boolean areIntegers = Arrays.stream(weights).allMatch(weight -> weight == Math.rint(weight));
         double scale = Math.min(
-                areIntegers ? 1 : 100,
-                max / instances.stream().mapToDouble(Instance::weight).max().orElse(1));
-        return instance -> (int) Math.max(1, Math.round(instance.weight() * scale));
+                areIntegers ? 1 : 100, max / Arrays.stream(weights).max().orElse(1));
+        return weight -> (int) Math.max(1, Math.round(weight * scale));
     }
 }

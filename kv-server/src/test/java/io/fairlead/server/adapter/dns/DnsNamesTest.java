@@ -1,0 +1,189 @@
+package io.fairlead.server.adapter.dns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.EmbeddedMember;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
+
+/** Consul's names, and the size of responses over UDP. */
+class DnsNamesTest {
+    private static EmbeddedKv kv;
+    private static HttpTester http;
+    private static DnsTester dns;
+
+    @BeforeAll
+    static void start() {
+        kv = EmbeddedKv.builder().options("--consul-datacenter=east").start();
+        http = AdapterSupport.http(kv.members().get(0));
+        dns = new DnsTester(kv.members().get(0));
+        agent(http, "'Name':'web','ID':'a','Address':'192.0.2.1','Port':80,'Tags':['v1','Blue','x.y']");
+        agent(
+                http,
+                "'Name':'web','ID':'b','Address':'192.0.2.2','Port':81,'Weights':{'Passing':10,'Warning':2},'Check':{'TTL':'1h'}");
+        put(http, "agent/check/warn/service:b", "");
+        agent(http, "'Name':'web','ID':'c','Address':'192.0.2.3','Tags':['down'],'Check':{'TTL':'1h'}");
+        agent(http, "'Name':'web','ID':'d','Address':'2001:db8::1','Port':83");
+        agent(http, "'Name':'v1.web','Address':'192.0.2.66'");
+        agent(http, "'Name':'_tcp','Address':'192.0.2.67','Tags':['_web']");
+        agent(http, "'Name':'db','Address':'db.example.org','Port':5432");
+        agent(http, "'Name':'alias','Address':'blue.web.service.consul'");
+        agent(http, "'Name':'loop','Address':'loop.service.consul'");
+        for (int i = 0; i < 40; i++) {
+            AdapterSupport.register(http, "many", "i" + i, "'host':'198.51.100." + i + "','port':80");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        kv.close();
+    }
+
+    private static void agent(HttpTester http, String fields) {
+        put(http, "agent/service/register", "{" + fields + "}");
+    }
+
+    private static void put(HttpTester http, String path, String body) {
+        HttpTester.Answer response = http.send("PUT", "/v1/" + path, body.replace('\'', '"'));
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            web.service.consul            | A     | 192.0.2.1; 192.0.2.2
+            WEB.Service.East.Consul       | A     | 192.0.2.1; 192.0.2.2
+            web.service.consul            | AAAA  | 2001:db8:0:0:0:0:0:1
+            web.service.consul            | MX    | NOERROR
+            web.service.west.consul       | A     | SERVFAIL
+            web.service.a.b.consul        | A     | NXDOMAIN
+            v1.web.service.consul         | A     | 192.0.2.1
+            blue.web.service.east.consul  | A     | 192.0.2.1
+            x.y.web.service.consul        | A     | 192.0.2.1
+            down.web.service.consul       | A     | NXDOMAIN
+            absent.service.consul         | A     | NXDOMAIN
+            _web._v1.service.consul       | SRV   | 1 1 80 c0000201.addr.east.consul.
+            _web._v1.east.consul          | SRV   | 1 1 80 c0000201.addr.east.consul.
+            _web._tcp.service.consul      | A     | 192.0.2.1; 192.0.2.2
+            _web._tcp.consul              | A     | 192.0.2.1; 192.0.2.2
+            _web._udp.service.consul      | SRV   | NXDOMAIN
+            web._v1.consul                | SRV   | NXDOMAIN
+            c0000201.addr.east.consul     | A     | 192.0.2.1
+            db.service.consul             | A     | db.example.org.
+            db.service.consul             | SRV   | 1 1 5432 db.example.org.
+            alias.service.consul          | A     | 192.0.2.1; blue.web.service.consul.
+            loop.service.consul           | A     | loop.service.consul.
+            absent.node.consul            | A     | NXDOMAIN
+            web.query.consul              | A     | NXDOMAIN
+            consul.service.consul         | A     | 127.0.0.1
+            1.100.51.198.in-addr.arpa     | PTR   | 198.51.100.1.node.east.consul.
+            198.51.100.1.node.consul      | A     | 198.51.100.1
+            99.2.0.192.in-addr.arpa       | PTR   | REFUSED
+            x.2.0.192.in-addr.arpa        | PTR   | REFUSED
+            192.in-addr.arpa              | PTR   | REFUSED
+            fairlead                      | NS    | 7f000001.addr.fairlead.
+            """)
+    void a_name_has_its_records(String name, String type, String expected) throws IOException {
+        assertThat(dns.answers(name, type)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"web.service.consul", "web.public.fairlead"})
+    void an_instance_in_the_warning_state_has_its_warning_weight(String name) throws IOException {
+        assertThat(dns.answers(name, "SRV")).contains("1 2 81 c0000202.addr.");
+    }
+
+    @Test
+    void the_members_are_the_name_servers() throws IOException {
+        Message response = dns.query("consul", "NS", null);
+
+        assertThat(DnsTester.data(response, Section.ANSWER))
+                .isEqualTo(kv.members().get(0).name() + ".node.east.consul.");
+        assertThat(DnsTester.data(response, Section.ADDITIONAL)).isEqualTo("127.0.0.1");
+        assertThat(dns.answers("consul", "SOA")).startsWith("ns.consul. hostmaster.consul. ");
+        assertThat(DnsTester.data(dns.query("absent.service.consul", "A", null), Section.AUTHORITY))
+                .startsWith("ns.consul. ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "many.public.fairlead, SRV, 8192, 40, false",
+        "many.public.fairlead, SRV, 1232, 28, true",
+        "many.public.fairlead, SRV, 0, 11, true",
+        "many.public.fairlead, A, 0, 29, true",
+        "many.public.fairlead, A, 100, 28, true",
+        "many.service.consul, SRV, 8192, 40, false",
+        "many.service.consul, A, 0, 29, false"
+    })
+    void a_udp_response_has_as_many_records_as_fit(
+            String name, String type, int offered, int records, boolean isTruncated) throws IOException {
+        Message response = dns.query(name, type, offered == 0 ? null : new OPTRecord(offered, 0, 0));
+
+        assertThat(response.getSection(Section.ANSWER)).hasSize(records);
+        assertThat(response.getHeader().getFlag(Flags.TC)).isEqualTo(isTruncated);
+        assertThat(response.getOPT() != null).isEqualTo(offered != 0);
+    }
+
+    @Test
+    void no_response_exceeds_the_offered_size_or_loses_answers_to_additional_records() throws IOException {
+        for (int offered = 1_700; offered < 1_800; offered++) {
+            Message response = dns.query("many.public.fairlead", "SRV", new OPTRecord(offered, 0, 0));
+
+            assertThat(response.numBytes()).isBetween(offered - 42, offered);
+            assertThat(response.getSection(Section.ANSWER)).hasSize(Math.min(40, (offered - 49) / 42));
+        }
+    }
+
+    @Test
+    void an_unknown_edns_version_gets_badvers() throws IOException {
+        Message response = dns.query("web.service.consul", "A", new OPTRecord(1232, 0, 1));
+
+        assertThat(response.getRcode()).isEqualTo(Rcode.BADVERS);
+        assertThat(response.getOPT().getVersion()).isZero();
+        assertThat(response.getSection(Section.ANSWER)).isEmpty();
+    }
+
+    @Test
+    @Tag("extended")
+    void permissions_filter_consul_names() throws IOException {
+        try (EmbeddedKv secured = EmbeddedKv.builder()
+                .options("--dns-user=app", "--dns-consul-truncate")
+                .start()) {
+            EmbeddedMember member = secured.members().get(0);
+            HttpTester api = AdapterSupport.http(member);
+            for (int i = 0; i < 70; i++) {
+                agent(api, "'Name':'open','ID':'i" + i + "','Address':'198.51.100." + i + "','Tags':['t" + i + "']");
+            }
+            put(
+                    api,
+                    "catalog/register",
+                    "{'Node':'vault','Address':'192.0.2.9','Service':{'Service':'secret','Address':'192.0.2.8'}}");
+            DnsTester client = new DnsTester(member);
+            assertThat(client.answers("secret.service.consul", "A")).isEqualTo("192.0.2.8");
+
+            AdapterSupport.enableUsers(api, "@sys/registry/instances/public/DEFAULT_GROUP/open/");
+
+            assertThat(client.answers("t7.open.service.consul", "A")).isEqualTo("198.51.100.7");
+            assertThat(client.query("open.service.consul", "A", null)
+                            .getHeader()
+                            .getFlag(Flags.TC))
+                    .isTrue();
+            assertThat(client.answers("secret.service.consul", "A")).isEqualTo("NXDOMAIN");
+            assertThat(client.answers("vault.node.consul", "A")).isEqualTo("NXDOMAIN");
+            assertThat(client.answers("8.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
+            assertThat(client.answers("9.2.0.192.in-addr.arpa", "PTR")).isEqualTo("REFUSED");
+        }
+    }
+}
