@@ -1,5 +1,6 @@
 package io.fairlead.kv;
 
+import io.fairlead.kv.mvcc.LastChange;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.auth.Accounts;
@@ -215,6 +216,16 @@ public final class KvStore {
             new ChangeReader(view).read(range, from, withPrevious, events);
             return KvResult.of(view.state().revision());
         });
+    }
+
+    /**
+     * Returns a revision after which no key in the ranges was put or deleted; 0 if none ever was. This is the revision
+     * of the last change, also if that has been compacted, with two exceptions: it is the current revision if the ranges
+     * have about 100,000 present and deleted keys, and it may be that of a deletion nearby where hundreds of deletions
+     * have been compacted. This scans the ranges, so do not call it on an event loop.
+     */
+    public long lastChange(List<KeyRange> ranges) {
+        return readView(view -> LastChange.of(view, ranges));
     }
 
     /**

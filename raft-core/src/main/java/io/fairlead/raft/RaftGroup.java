@@ -153,6 +153,17 @@ public interface RaftGroup<R> extends AutoCloseable {
     RaftStatus status();
 
     /**
+     * Returns how stale a local read may be. In a group that has quiesced, this grows although nothing is missing.
+     *
+     * @return the time since this member last heard from a leader or was the leader; zero on the leader, and many years
+     *     if neither has happened since the member started
+     */
+    default Duration sinceLeaderContact() {
+        throw new UnsupportedOperationException("RaftGroup.sinceLeaderContact() is not implemented by "
+                + getClass().getName() + ": override it, or use a group that a RaftNode created");
+    }
+
+    /**
      * Diagnoses why this member knows no leader or why the group is slow. The findings cover rejected votes and their
      * reasons, the leader lease, slow or unreachable members, slow disks, and a membership change or leadership
      * transfer in progress. The text is meant to be read by an operator. Do not parse it.

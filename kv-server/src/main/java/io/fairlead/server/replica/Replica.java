@@ -1,5 +1,6 @@
 package io.fairlead.server.replica;
 
+import java.time.Duration;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.FeatureLevel;
@@ -840,6 +841,11 @@ public final class Replica implements AutoCloseable {
                 status.commitIndex(),
                 status.appliedIndex(),
                 status.role() == RaftStatus.Role.LEARNER);
+    }
+
+    /** The time since this member last heard from a leader; zero on the leader. */
+    public Duration sinceLeaderContact() {
+        return group.sinceLeaderContact();
     }
 
     /** The cluster's {@link FeatureLevel}. Nothing of a higher level may be written: no command, field or rule. */

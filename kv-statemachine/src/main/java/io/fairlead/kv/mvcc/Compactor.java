@@ -46,6 +46,7 @@ public final class Compactor {
     private final Watermark finished = new Watermark();
     private final Watermark reclaimed = new Watermark();
     private final AtomicLong reclaimsRequested = new AtomicLong();
+    private CompactedDeletions deletions;
     private long reclaimsBegun;
     /** Whether files may hold deleted versions that {@link #deletedBytes} does not count, such as those from before a restart. */
     private boolean mayHaveOldDeletions;
@@ -64,6 +65,7 @@ public final class Compactor {
         this.db = db;
         this.options = options;
         batch = db.newBatch();
+        deletions = new CompactedDeletions(db);
         finished.reach(progress(db, null));
         mayHaveOldDeletions = finished.value() > 0;
         executor = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -151,6 +153,7 @@ public final class Compactor {
         }
         try {
             if (isFirst) {
+                deletions = new CompactedDeletions(db); // A failed step leaves some that were not written.
                 averageBytes = db.sizeBytes() / Math.max(1, db.property("rocksdb.estimate-num-keys"));
             }
             long beganNanos = System.nanoTime();
@@ -248,6 +251,9 @@ public final class Compactor {
                     byte[] record = changes.value();
                     change.read(record, 0, record.length - Records.TRAILER_BYTES, 0, false);
                     deleteEnded(record, change.key());
+                    if (key.length == Records.TOMBSTONE_KEY_BYTES) {
+                        deletions.add(batch, change.key(), main);
+                    }
                     deletedBytes += Math.max(record.length, averageBytes);
                 }
                 if (key.length == Records.TOMBSTONE_KEY_BYTES && main < target) {
@@ -257,6 +263,7 @@ public final class Compactor {
         }
         long reached = isLast ? target : done;
         RevisionTimes.forget(db, batch, from, reached);
+        deletions.markProgress(batch, reached);
         batch.put(Family.META, PROGRESS, Records.longValue(reached));
         db.write(batch);
         return reached;

@@ -339,6 +339,11 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     @Override
+    public Duration sinceLeaderContact() {
+        return Duration.ofNanos(published.nanosSinceLeaderContact(host.clock().nanoTime()));
+    }
+
+    @Override
     public CompletionStage<List<String>> explain() {
         CompletableFuture<List<String>> done = new CompletableFuture<>();
         if (loop.isHalted()) {

@@ -167,6 +167,7 @@ final class GroupLoop<R> {
         server.flush(now);
         callers.afterFlush(now);
         published.publish(server);
+        published.publishLeaderContact(server, now);
         changes.answer();
         announceReadiness();
         boolean awaitsAll = stopping || !(server.leads() ? announcedTerm == server.term() : !callers.awaitEntries());

@@ -19,6 +19,7 @@ final class PublishedState {
     private final AtomicReference<RaftStatus> status;
     private final AtomicReference<Configuration> configuration;
     private final AtomicLong appliedIndex;
+    private final AtomicLong leaderContactNanos = new AtomicLong(Long.MIN_VALUE / 4);
     private String roleName = "";
     private Role role = Role.FOLLOWER;
 
@@ -60,6 +61,16 @@ final class PublishedState {
                 server.appliedIndex(),
                 configurationIndex,
                 server.standing()));
+    }
+
+    /** Called by the loop after {@link #publish(RaftServer)}. A leader is in contact with itself. */
+    void publishLeaderContact(RaftServer server, long now) {
+        long contact = role == Role.LEADER ? now : server.lastLeaderContactNanos();
+        leaderContactNanos.setRelease(Math.max(contact, leaderContactNanos.getPlain()));
+    }
+
+    long nanosSinceLeaderContact(long now) {
+        return status.getAcquire().role() == Role.LEADER ? 0 : Math.max(0, now - leaderContactNanos.getAcquire());
     }
 
     /** Publishes the configuration in force. Called by the loop. */

@@ -320,6 +320,11 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     }
 
     @Override
+    public Duration sinceLeaderContact() {
+        return group.sinceLeaderContact();
+    }
+
+    @Override
     public CompletionStage<List<FollowerStatus>> followers() {
         return group.followers();
     }

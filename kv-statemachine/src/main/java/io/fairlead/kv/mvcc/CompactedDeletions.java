@@ -1,0 +1,155 @@
+package io.fairlead.kv.mvcc;
+
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.rocks.BatchBuffer;
+import io.fairlead.kv.rocks.Family;
+import io.fairlead.kv.rocks.KvDatabase;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksIterator;
+
+/**
+ * Remembers where keys were deleted after a compaction has removed the deletions themselves, so that {@link LastChange}
+ * does not move with compactions. It is a bounded set of disjoint key spans, each with the revision of its last deletion.
+ * When there are too many, close neighbors become one span. Members that compact the same history get the same spans.
+ *
+ * <p><b>Threads:</b> the compactor's; {@link #last}, any.
+ */
+final class CompactedDeletions {
+    private static final int MAX_SPANS = 2048;
+    private static final int MERGED_SPANS = MAX_SPANS / 8;
+    private static final int MAX_KEY_BYTES = 160;
+    private static final byte[] SPANS = "deleted/".getBytes(StandardCharsets.US_ASCII);
+
+    /** The compactor's progress when it last wrote spans, and the revision up to which deletions are unknown. */
+    private static final byte[] COVERAGE = "deletions-known".getBytes(StandardCharsets.US_ASCII);
+
+    /** By the {@link #recordKey} of their first key. */
+    private final NavigableMap<byte[], Span> spans = new TreeMap<>(Arrays::compareUnsigned);
+
+    private final long unknownUpTo;
+
+    /** The rest of a span. {@code last} is the {@link #recordKey} of its last key. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+    private record Span(long revision, byte[] last) {
+        static Span parse(byte[] value) {
+            return new Span(Records.getLong(value, 0), Arrays.copyOfRange(value, Long.BYTES, value.length));
+        }
+
+        boolean reaches(byte[] recordKey) {
+            return Arrays.compareUnsigned(last, recordKey) >= 0;
+        }
+    }
+
+    CompactedDeletions(KvDatabase db) {
+        unknownUpTo = unknownUpTo(db, null);
+        try (RocksIterator records = db.iterator(Family.META, null)) {
+            for (records.seek(SPANS); isAtSpan(db, records); records.next()) {
+                spans.put(records.key(), Span.parse(records.value()));
+            }
+        }
+    }
+
+    /** An earlier release compacts without recording deletions. */
+    private static long unknownUpTo(KvDatabase db, @Nullable ReadOptions at) {
+        long progress = Compactor.progress(db, at);
+        byte[] coverage = new byte[2 * Long.BYTES];
+        boolean isCurrent =
+                db.get(Family.META, at, COVERAGE, COVERAGE.length, coverage) >= 0 && Records.getLong(coverage, 0) == progress;
+        return isCurrent ? Records.getLong(coverage, Long.BYTES) : Math.max(0, progress);
+    }
+
+    /** Long keys are cut off, which keeps their order. */
+    private static byte[] recordKey(byte[] key) {
+        int length = Math.min(key.length, MAX_KEY_BYTES);
+        return ByteBuffer.allocate(SPANS.length + length).put(SPANS).put(key, 0, length).array();
+    }
+
+    private static boolean isAtSpan(KvDatabase db, RocksIterator records) {
+        return db.isValid(records) && commonLength(records.key(), SPANS) == SPANS.length;
+    }
+
+    private static int commonLength(byte[] one, byte[] other) {
+        int mismatch = Arrays.mismatch(one, other);
+        return mismatch < 0 ? one.length : mismatch;
+    }
+
+    /** Records a deletion in the batch that removes it from the history. */
+    void add(BatchBuffer batch, byte[] key, long revision) {
+        byte[] recordKey = recordKey(key);
+        Map.Entry<byte[], Span> before = spans.floorEntry(recordKey);
+        if (before == null || !before.getValue().reaches(recordKey)) {
+            put(batch, recordKey, new Span(revision, recordKey));
+        } else if (before.getValue().revision < revision) {
+            put(batch, before.getKey(), new Span(revision, before.getValue().last));
+        }
+        if (spans.size() > MAX_SPANS) {
+            mergeClosest(batch);
+        }
+    }
+
+    private void put(BatchBuffer batch, byte[] first, Span span) {
+        spans.put(first, span);
+        batch.put(
+                Family.META,
+                first,
+                ByteBuffer.allocate(Long.BYTES + span.last.length).putLong(span.revision).put(span.last).array());
+    }
+
+    /** Merges the run of spans with the longest common prefix, so that many deletions in one place affect no other. */
+    private void mergeClosest(BatchBuffer batch) {
+        List<byte[]> firsts = List.copyOf(spans.keySet());
+        int best = 0;
+        int bestLength = -1;
+        for (int i = 0; i + MERGED_SPANS <= firsts.size(); i++) {
+            int length = commonLength(firsts.get(i), firsts.get(i + MERGED_SPANS - 1));
+            if (length > bestLength) {
+                best = i;
+                bestLength = length;
+            }
+        }
+        NavigableMap<byte[], Span> run = spans.subMap(firsts.get(best), true, firsts.get(best + MERGED_SPANS - 1), true);
+        Span merged = new Span(
+                run.values().stream().mapToLong(Span::revision).max().orElseThrow(), run.lastEntry().getValue().last);
+        run.keySet().forEach(first -> batch.delete(Family.META, first, first.length));
+        run.clear();
+        put(batch, firsts.get(best), merged);
+    }
+
+    /** Must be in each batch that changes the compactor's progress. */
+    void markProgress(BatchBuffer batch, long progress) {
+        batch.put(
+                Family.META,
+                COVERAGE,
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(progress).putLong(unknownUpTo).array());
+    }
+
+    /** A revision that no compacted deletion in a range is later than; 0 if there was none. */
+    static long last(View view, KeyRange range) {
+        KvDatabase db = view.database();
+        long last = unknownUpTo(db, view.readOptions());
+        byte[] from = recordKey(range.from());
+        try (RocksIterator records = db.iterator(Family.META, view.readOptions())) {
+            records.seekForPrev(from);
+            if (!isAtSpan(db, records)) {
+                records.seek(from);
+            }
+            for (; isAtSpan(db, records); records.next()) {
+                byte[] first = records.key();
+                if (!range.endsAfter(first, SPANS.length, first.length - SPANS.length)) {
+                    break;
+                }
+                Span span = Span.parse(records.value());
+                last = span.reaches(from) ? Math.max(last, span.revision) : last;
+            }
+        }
+        return last;
+    }
+}

@@ -1,0 +1,89 @@
+package io.fairlead.kv.mvcc;
+
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.rocks.Family;
+import io.fairlead.kv.rocks.KvDatabase;
+import java.util.Arrays;
+import java.util.List;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+
+/**
+ * Finds the revision of the last put or deletion in key ranges.
+ *
+ * <p><b>Threads:</b> one for each search; the caller holds a reference to the view.
+ */
+public final class LastChange {
+    /** Bounds a search to some tens of milliseconds. */
+    private static final int MAX_RECORDS = 100_000;
+
+    private final View view;
+    private long last;
+    private int records;
+
+    private LastChange(View view) {
+        this.view = view;
+    }
+
+    /** See {@code KvStore.lastChange}. */
+    public static long of(View view, List<KeyRange> ranges) {
+        LastChange search = new LastChange(view);
+        for (KeyRange range : ranges) {
+            if (!range.isEmpty() && !search.isDone()) {
+                search.add(range);
+            }
+        }
+        return search.isDone() ? view.state().revision() : search.last;
+    }
+
+    private boolean isDone() {
+        return records >= MAX_RECORDS || last == view.state().revision();
+    }
+
+    private boolean note(long revision) {
+        last = Math.max(last, revision);
+        records++;
+        return !isDone();
+    }
+
+    private void add(KeyRange range) {
+        ViewReader keys = new ViewReader(view);
+        if (range.isSingle()) {
+            StoredVersion live = new StoredVersion();
+            if (keys.get(range.from(), 0, false, live)) {
+                note(live.modRevision());
+                return;
+            }
+        } else {
+            keys.scan(range, 0, false, version -> note(version.modRevision()));
+        }
+        note(CompactedDeletions.last(view, range));
+        addDeletions(range);
+    }
+
+    /** The history has every version that a deletion ended, with the revision of that deletion. */
+    private void addDeletions(KeyRange range) {
+        KvDatabase db = view.database();
+        byte[] to = range.to();
+        // Without the bound, a search would pass over all that a compaction has deleted of other keys.
+        try (Slice end = to == null ? null : new Slice(Records.historyFrom(to));
+                ReadOptions options = new ReadOptions(view.readOptions());
+                RocksIterator history =
+                        db.iterator(Family.HISTORY, end == null ? options : options.setIterateUpperBound(end))) {
+            history.seek(Records.historyFrom(range.from()));
+            byte[] previous = null;
+            while (db.isValid(history) && note(Records.getLong(history.value(), 0))) {
+                byte[] entry = history.key();
+                byte[] key = Records.keyOfHistory(entry, entry.length);
+                // The newest version of a key comes first. A seek costs more than a step, so it skips only long histories.
+                if (Arrays.equals(key, previous)) {
+                    history.seek(Records.historyBehind(key));
+                } else {
+                    history.next();
+                }
+                previous = key;
+            }
+        }
+    }
+}

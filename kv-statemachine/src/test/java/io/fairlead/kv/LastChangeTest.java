@@ -1,0 +1,101 @@
+package io.fairlead.kv;
+
+import static io.fairlead.kv.TestStore.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.PutRequest;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The revision of the last change in a range, with and without its history. */
+class LastChangeTest {
+    private final TestStore store;
+
+    LastChangeTest(@TempDir Path directory) {
+        store = new TestStore(directory);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private static KeyRange prefix(String prefix) {
+        return KeyRange.ofPrefix(bytes(prefix).toByteArray());
+    }
+
+    private long lastChange(KeyRange range) {
+        return store.store().lastChange(List.of(range));
+    }
+
+    private long revision() {
+        return store.store().currentRevision();
+    }
+
+    private boolean delete(String key) {
+        return store.delete(DeleteRangeRequest.newBuilder().setKey(bytes(key))).getDeleted() > 0;
+    }
+
+    private void compact() {
+        long revision = revision();
+        store.compact(revision);
+        store.store().compacted(revision).join();
+        store.put("unrelated", ""); // Readers see the compactor's work from the next write on.
+    }
+
+    @Test
+    void random_writes_and_compactions_leave_the_revision_exact() {
+        Random random = new Random(1);
+        List<String> keys = List.of("a", "a\0", "a/1", "a/2", "a/2/x", "ab", "b/1", "b/2", "c");
+        Map<String, Long> changed = new HashMap<>();
+        for (int step = 0; step < 300; step++) {
+            String key = keys.get(random.nextInt(keys.size()));
+            if (step % 50 == 49) {
+                compact();
+            } else if (random.nextInt(3) > 0) {
+                store.put(key, "v");
+                changed.put(key, revision());
+            } else if (delete(key)) {
+                changed.put(key, revision());
+            }
+            String start = List.of("a", "a/", "a/2", "b/", "c", "d").get(step % 6);
+            assertThat(lastChange(prefix(start)))
+                    .as("step %d, prefix %s", step, start)
+                    .isEqualTo(keys.stream()
+                            .filter(one -> one.startsWith(start))
+                            .mapToLong(one -> changed.getOrDefault(one, 0L))
+                            .max()
+                            .orElse(0));
+            assertThat(lastChange(KeyRange.of(bytes(key).toByteArray()))).isEqualTo(changed.getOrDefault(key, 0L));
+        }
+    }
+
+    @Test
+    void many_compacted_deletions_do_not_affect_other_prefixes_after_a_restart() {
+        store.put("config/old", "");
+        delete("config/old");
+        long configDeleted = revision();
+        store.applyAll(IntStream.range(0, 5000)
+                .mapToObj(i -> store.command(
+                        KvCommand.Kind.PUT,
+                        PutRequest.newBuilder().setKey(bytes("queue/" + i)).build()))
+                .toList());
+        store.delete(DeleteRangeRequest.newBuilder().setKey(bytes("queue/")).setRangeEnd(bytes("queue0")));
+        long queueDeleted = revision();
+        compact();
+        store.reopen();
+
+        assertThat(lastChange(prefix("config/"))).isEqualTo(configDeleted);
+        assertThat(lastChange(prefix("other/"))).isZero();
+        assertThat(IntStream.range(0, 5000).filter(i -> i % 37 == 0))
+                .allMatch(i -> lastChange(prefix("queue/" + i)) == queueDeleted);
+    }
+}
