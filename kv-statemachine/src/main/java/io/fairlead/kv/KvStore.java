@@ -1,6 +1,5 @@
 package io.fairlead.kv;
 
-import io.fairlead.kv.mvcc.LastChange;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.auth.Accounts;
@@ -11,6 +10,7 @@ import io.fairlead.kv.mvcc.ChangeReader;
 import io.fairlead.kv.mvcc.Compactor;
 import io.fairlead.kv.mvcc.EndedVersions;
 import io.fairlead.kv.mvcc.KeySpace;
+import io.fairlead.kv.mvcc.LastChange;
 import io.fairlead.kv.mvcc.RangeParts;
 import io.fairlead.kv.mvcc.RangeQuery;
 import io.fairlead.kv.mvcc.RevisionTimes;

@@ -107,12 +107,17 @@ public final class LongPoll {
     public <S, T> CompletionStage<S> readUntil(
             Supplier<CompletionStage<S>> read, Predicate<S> condition, Function<S, ChangeSource<T>> changesAfter) {
         return read.get()
-                .thenCompose(state -> condition.test(state) || remainingNanos() == 0
+                .thenCompose(state -> condition.test(state) || hasTimedOut()
                         ? completedFuture(state)
                         : awaitChange(changesAfter.apply(state))
                                 .thenCompose(change -> change.isPresent()
                                         ? readUntil(read, condition, changesAfter)
                                         : completedFuture(state)));
+    }
+
+    /** Whether the timeout has expired. */
+    public boolean hasTimedOut() {
+        return remainingNanos() == 0;
     }
 
     private long remainingNanos() {

@@ -1,6 +1,5 @@
 package io.fairlead.server.replica;
 
-import java.time.Duration;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.FeatureLevel;
@@ -43,6 +42,7 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.members.MemberChange;
 import io.fairlead.server.members.Members;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

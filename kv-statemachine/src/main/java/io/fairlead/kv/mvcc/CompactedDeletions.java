@@ -61,15 +61,18 @@ final class CompactedDeletions {
     private static long unknownUpTo(KvDatabase db, @Nullable ReadOptions at) {
         long progress = Compactor.progress(db, at);
         byte[] coverage = new byte[2 * Long.BYTES];
-        boolean isCurrent =
-                db.get(Family.META, at, COVERAGE, COVERAGE.length, coverage) >= 0 && Records.getLong(coverage, 0) == progress;
+        boolean isCurrent = db.get(Family.META, at, COVERAGE, COVERAGE.length, coverage) >= 0
+                && Records.getLong(coverage, 0) == progress;
         return isCurrent ? Records.getLong(coverage, Long.BYTES) : Math.max(0, progress);
     }
 
     /** Long keys are cut off, which keeps their order. */
     private static byte[] recordKey(byte[] key) {
         int length = Math.min(key.length, MAX_KEY_BYTES);
-        return ByteBuffer.allocate(SPANS.length + length).put(SPANS).put(key, 0, length).array();
+        return ByteBuffer.allocate(SPANS.length + length)
+                .put(SPANS)
+                .put(key, 0, length)
+                .array();
     }
 
     private static boolean isAtSpan(KvDatabase db, RocksIterator records) {
@@ -100,7 +103,10 @@ final class CompactedDeletions {
         batch.put(
                 Family.META,
                 first,
-                ByteBuffer.allocate(Long.BYTES + span.last.length).putLong(span.revision).put(span.last).array());
+                ByteBuffer.allocate(Long.BYTES + span.last.length)
+                        .putLong(span.revision)
+                        .put(span.last)
+                        .array());
     }
 
     /** Merges the run of spans with the longest common prefix, so that many deletions in one place affect no other. */
@@ -115,9 +121,11 @@ final class CompactedDeletions {
                 bestLength = length;
             }
         }
-        NavigableMap<byte[], Span> run = spans.subMap(firsts.get(best), true, firsts.get(best + MERGED_SPANS - 1), true);
+        NavigableMap<byte[], Span> run =
+                spans.subMap(firsts.get(best), true, firsts.get(best + MERGED_SPANS - 1), true);
         Span merged = new Span(
-                run.values().stream().mapToLong(Span::revision).max().orElseThrow(), run.lastEntry().getValue().last);
+                run.values().stream().mapToLong(Span::revision).max().orElseThrow(),
+                run.lastEntry().getValue().last);
         run.keySet().forEach(first -> batch.delete(Family.META, first, first.length));
         run.clear();
         put(batch, firsts.get(best), merged);
@@ -128,7 +136,10 @@ final class CompactedDeletions {
         batch.put(
                 Family.META,
                 COVERAGE,
-                ByteBuffer.allocate(2 * Long.BYTES).putLong(progress).putLong(unknownUpTo).array());
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(progress)
+                        .putLong(unknownUpTo)
+                        .array());
     }
 
     /** A revision that no compacted deletion in a range is later than; 0 if there was none. */

@@ -76,7 +76,8 @@ public final class LastChange {
             while (db.isValid(history) && note(Records.getLong(history.value(), 0))) {
                 byte[] entry = history.key();
                 byte[] key = Records.keyOfHistory(entry, entry.length);
-                // The newest version of a key comes first. A seek costs more than a step, so it skips only long histories.
+                // The newest version of a key comes first. A seek costs more than a step, so it skips only long
+                // histories.
                 if (Arrays.equals(key, previous)) {
                     history.seek(Records.historyBehind(key));
                 } else {

@@ -18,10 +18,9 @@ public final class ConsulInput {
                 Decoder.ofText(
                         "consul: filters",
                         WebException.class,
-                        WebInput.only(
-                                input -> FilterExpression.of(new WebInput.Field("filter", new String(input, UTF_8)))
-                                        .matches(ConsulCatalogJson.array())),
-                        "not (Meta[\"a\"] == \"b\\\"\" or `x` in Tags) and ID matches `^a{1,3}` or Node is not empty"),
+                        WebInput.only(input -> new FilterExpression(new String(input, UTF_8), "/v1/agent/services")
+                                .matches(ConsulCatalogJson.array())),
+                        "not (Meta[\"a\"] == \"b\\\"\" or `x` in Tags) and ID matches `^a{1,3}` or Service is not empty"),
                 Decoder.ofText(
                         "consul: checks",
                         WebException.class,

@@ -19,23 +19,40 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves Consul's health endpoint for the servers themselves. As in Consul, an unhealthy cluster has status 429. Where Consul requires
+ * Serves Consul's operator endpoints that describe the servers. As in Consul, an unhealthy cluster has status 429. Where Consul requires
  * {@code operator:read}, this requires permission to read all keys.
  *
  * <p><b>Threads:</b> any.
  */
 record AutopilotRoutes(Replica replica, PeerFanOut peers) {
     void addTo(ConsulRouter routes) {
-        routes.add("GET", "/operator/autopilot/health", this::health);
+        routes.add("GET", "/operator/autopilot/health", this::health)
+                .add("GET", "/operator/raft/configuration", this::configuration);
+    }
+
+    private CompletionStage<List<Member>> members(WebRequest request) {
+        return replica.read(
+                request.caller(), Need.reading(KeyRange.all()), Freshness.LOCAL, Length.SHORT, any -> peers.members());
+    }
+
+    private CompletionStage<WebResponse> configuration(WebRequest request) {
+        return members(request).thenApply(members -> {
+            long leader = replica.standing().leader();
+            ObjectNode json = Json.MAPPER.createObjectNode();
+            ArrayNode servers = json.putArray("Servers");
+            members.forEach(member -> servers.addObject()
+                    .put("ID", Long.toHexString(member.getID()))
+                    .put("Node", member.getName())
+                    .put("Address", ConsulStatusRoutes.address(member))
+                    .put("Leader", member.getID() == leader)
+                    .put("ProtocolVersion", "3")
+                    .put("Voter", !member.getIsLearner()));
+            return ConsulResponses.json(json.put("Index", 0));
+        });
     }
 
     private CompletionStage<WebResponse> health(WebRequest request) {
-        return replica.read(
-                        request.caller(),
-                        Need.reading(KeyRange.all()),
-                        Freshness.LOCAL,
-                        Length.SHORT,
-                        any -> peers.members())
+        return members(request)
                 .thenCompose(members ->
                         peers.query(PeerHttpHandler.STATE).thenApply(states -> health(members, states.keySet())));
     }

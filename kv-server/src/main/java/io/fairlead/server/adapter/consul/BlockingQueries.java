@@ -21,22 +21,26 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Runs Consul's blocking queries, for keys, sessions and the catalog. A response always has the content that the store
- * had at its {@code X-Consul-Index}, so one index never stands for two contents.
+ * had at its {@code X-Consul-Index}, so one index never stands for two contents. A query waits until the index of its
+ * content is higher than the client's.
  *
  * <p><b>Threads:</b> any; nothing blocks. A query that has waited continues on the worker.
  */
 final class BlockingQueries {
     /** Beyond this size of the keys, a query that times out gets a new index, which clients must expect anyway. */
     private static final int MAX_COMPARED_BYTES = 512 << 10;
+
+    private static final Pattern DISCOVERY_PATH = Pattern.compile("/v1/(catalog|health)/");
 
     private final Replica replica;
     private final Worker worker;
@@ -62,11 +66,7 @@ final class BlockingQueries {
             long index,
             long revision,
             long oldestIndex,
-            Rights rights) {
-        CompletionStage<WebResponse> withIndex(long responseIndex) {
-            return response.get().thenApply(rendered -> ConsulResponses.withIndex(responseIndex, rendered));
-        }
-    }
+            Rights rights) {}
 
     BlockingQueries(Replica replica, Worker worker) {
         this.replica = replica;
@@ -82,21 +82,25 @@ final class BlockingQueries {
      */
     CompletionStage<WebResponse> respond(WebRequest request, Scope scope, Length comparison, Reader reader) {
         BlockingQueryOptions options = BlockingQueryOptions.of(request.query());
-        long index = options.index();
-        if (index == 0) {
-            return reader.read(request.caller(), options.freshness()).thenCompose(now -> now.withIndex(now.index));
+        if (options.index() != 0) {
+            return new Query(request, options, scope, comparison, reader).start();
         }
-        Caller caller = guard.outlivingLogin(request.caller());
-        return readBeforeWaiting(options, freshness -> reader.read(caller, freshness))
-                .thenCompose(first -> timesOut(caller, options, scope, first))
-                .thenCompose(waitedWith -> reader.read(caller, options.freshness())
-                        .thenCompose(now -> {
-                            CompletionStage<Boolean> unchanged =
-                                    waitedWith.isPresent() && scope.isSameFor(waitedWith.get(), now.rights)
-                                            ? isUnchanged(scope.visible().apply(now.rights), index, now, comparison)
-                                            : completedFuture(false);
-                            return unchanged.thenCompose(isSame -> now.withIndex(isSame ? index : now.index));
-                        }));
+        Freshness freshness = options.freshness(replica);
+        return reader.read(request.caller(), freshness)
+                .thenCompose(now -> render(request, options, freshness, now, now.index));
+    }
+
+    private CompletionStage<WebResponse> render(
+            WebRequest request, BlockingQueryOptions options, Freshness freshness, Result result, long index) {
+        QueryMeta meta = QueryMeta.of(replica, freshness);
+        return result.response.get().thenApply(rendered -> {
+            WebResponse response = meta.addTo(rendered.withHeader("X-Consul-Index", Long.toString(Math.max(1, index))));
+            return DISCOVERY_PATH.matcher(request.path()).lookingAt()
+                    ? response.withHeader(
+                            "X-Consul-Effective-Consistency",
+                            freshness == Freshness.LOCAL ? "stale" : options.consistency())
+                    : response;
+        });
     }
 
     /** Responds as soon as the response meets a condition, or on timeout. For queries that wait by content hash. */
@@ -107,10 +111,11 @@ final class BlockingQueries {
         // Reservations add up, and the response stays the same for as long as the query waits.
         AtomicBoolean isReserved = new AtomicBoolean();
         Caller caller = guard.outlivingLogin(request.caller());
-        return startPoll(caller, BlockingQueryOptions.of(request.query()))
+        BlockingQueryOptions options = BlockingQueryOptions.of(request.query());
+        return startPoll(caller, options)
                 .readUntil(
                         () -> reader.read(caller, Freshness.LINEARIZABLE)
-                                .thenCompose(now -> now.withIndex(now.index)
+                                .thenCompose(now -> render(request, options, Freshness.LINEARIZABLE, now, now.index)
                                         .thenApply(response -> new Rendered(response, now.revision, now.rights))),
                         now -> condition.test(now.response),
                         now -> {
@@ -124,32 +129,82 @@ final class BlockingQueries {
                 .thenApply(Rendered::response);
     }
 
-    private CompletionStage<Result> readBeforeWaiting(
-            BlockingQueryOptions options, Function<Freshness, CompletionStage<Result>> read) {
-        // A query that will block defers its read barrier until it wakes, and then shares it with the others.
-        Freshness freshness = replica.standing().hasLeader() ? Freshness.LOCAL : options.freshness();
-        return read.apply(replica.isWhole() ? freshness : Freshness.LINEARIZABLE)
-                .thenCompose(first -> first.revision >= options.index()
-                        ? completedFuture(first)
-                        : read.apply(Freshness.LINEARIZABLE)); // This member may be lagging.
-    }
+    /** One query with an index. Its steps run one after another. */
+    private final class Query {
+        private final WebRequest request;
+        private final BlockingQueryOptions options;
+        private final Scope scope;
+        private final Length comparison;
+        private final Reader reader;
+        private final Caller caller;
+        private final LongPoll poll;
 
-    /** Waits for a change that the client has not seen. If there is none, the result has the permissions for which it waited. */
-    private CompletionStage<Optional<Rights>> timesOut(
-            Caller caller, BlockingQueryOptions options, Scope scope, Result first) {
-        if (options.index() > first.revision || options.index() < first.oldestIndex) {
-            // The index is from another cluster, or from before a restore.
-            return completedFuture(Optional.empty());
+        /** Completed by the last step. Chained stages would keep memory for every time that the query woke. */
+        private final CompletableFuture<WebResponse> response = new CompletableFuture<>();
+
+        Query(WebRequest request, BlockingQueryOptions options, Scope scope, Length comparison, Reader reader) {
+            this.request = request;
+            this.options = options;
+            this.scope = scope;
+            this.comparison = comparison;
+            this.reader = reader;
+            caller = guard.outlivingLogin(request.caller());
+            poll = startPoll(caller, options);
         }
-        // If nothing has changed since the index, the history is not needed, and may be compacted.
-        long seen = first.index > options.index() ? options.index() : first.revision;
-        List<KeyRange> watched = scope.visible().apply(first.rights);
-        caller.reserveForWait(SharedWatches.heapBytes(watched));
-        // The wait must not keep the content in memory.
-        Rights rights = first.rights;
-        return startPoll(caller, options)
-                .awaitChange(guard.guard(caller, rights, scope, watches.changesAfter(watched, seen)))
-                .thenApply(change -> change.isEmpty() ? Optional.of(rights) : Optional.empty());
+
+        CompletionStage<WebResponse> start() {
+            // A query that will block defers its read barrier until it wakes, and then shares it with the others.
+            Freshness freshness = replica.standing().hasLeader() ? Freshness.LOCAL : options.freshness(replica);
+            CompletionStage<Result> read = reader.read(caller, replica.isWhole() ? freshness : Freshness.LINEARIZABLE)
+                    .thenCompose(first -> first.revision >= options.index()
+                            ? completedFuture(first)
+                            : reader.read(caller, Freshness.LINEARIZABLE)); // This member may be lagging.
+            then(read, first -> {
+                if (options.index() > first.revision || options.index() < first.oldestIndex) {
+                    // The index is from another cluster, or from before a restore.
+                    Freshness needed = options.freshness(replica);
+                    then(reader.read(caller, needed), now -> finish(needed, now, now.index));
+                } else {
+                    caller.reserveForWait(
+                            SharedWatches.heapBytes(scope.visible().apply(first.rights)));
+                    // A higher index does not prove a change, because it is only an upper bound for large ranges.
+                    await(first.index > options.index() ? options.index() : first.revision, first.rights);
+                }
+            });
+            return response;
+        }
+
+        /** Takes no result, because the wait must not keep its content in memory. */
+        private void await(long seen, Rights rights) {
+            List<KeyRange> watched = scope.visible().apply(rights);
+            then(poll.awaitChange(guard.guard(caller, rights, scope, watches.changesAfter(watched, seen))), change -> {
+                Freshness freshness = options.freshness(replica);
+                then(reader.read(caller, freshness), now -> {
+                    if (!scope.isSameFor(rights, now.rights)) {
+                        finish(freshness, now, now.revision);
+                    } else if (change.isEmpty()) {
+                        then(
+                                isUnchanged(watched, options.index(), now, comparison),
+                                isSame -> finish(freshness, now, isSame ? options.index() : now.index));
+                    } else if (now.index <= options.index() && now.revision > seen && !poll.hasTimedOut()) {
+                        await(now.revision, rights); // What has changed is not part of this content.
+                    } else {
+                        finish(freshness, now, Math.max(now.index, options.index()));
+                    }
+                });
+            });
+        }
+
+        private void finish(Freshness freshness, Result result, long index) {
+            then(render(request, options, freshness, result, index), response::complete);
+        }
+
+        private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
+            var unused = stage.thenAccept(next).exceptionally(failure -> {
+                response.completeExceptionally(failure);
+                return null;
+            });
+        }
     }
 
     private LongPoll startPoll(Caller caller, BlockingQueryOptions options) {

@@ -3,35 +3,61 @@ package io.fairlead.server.adapter.consul;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Durations;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The blocking and consistency parameters of a query.
  *
  * @param index block until the result is newer than this index; 0 to respond immediately
  * @param timeout the maximum time to block
- * @param freshness the required read consistency
+ * @param maxStaleness how long this member may have been without contact to a leader to respond from its own data; null
+ *     if the read must be linearizable
+ * @param consistency the mode that the client chose, as Consul names it
+ * @param isCached whether the client prefers an old result to an error
  */
-record BlockingQueryOptions(long index, Duration timeout, Freshness freshness) {
+record BlockingQueryOptions(
+        long index, Duration timeout, @Nullable Duration maxStaleness, String consistency, boolean isCached) {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
     private static final Duration MAX_WAIT = Duration.ofSeconds(ConsulLimits.WAIT.max());
     private static final int JITTER_DIVISOR = 16;
 
     static BlockingQueryOptions of(RequestFields query) {
-        boolean stale = query.get("stale") != null;
-        if (stale && query.get("consistent") != null) {
-            throw new WebException(400, "Cannot specify ?stale with ?consistent, conflicting semantics.");
+        Duration maxStaleness = query.find("max_stale")
+                .map(text -> Durations.parse(text)
+                        .orElseThrow(() -> new WebException(400, "Invalid max_stale value \"" + text + "\"")))
+                .filter(bound -> bound.compareTo(Duration.ZERO) > 0)
+                .orElse(query.get("stale") == null ? null : ChronoUnit.FOREVER.getDuration());
+        boolean isConsistent = query.get("consistent") != null;
+        boolean isCached = query.get("cached") != null;
+        if (isConsistent && (maxStaleness != null || isCached)) {
+            throw new WebException(
+                    400,
+                    "Cannot specify ?" + (maxStaleness != null ? "stale" : "cached")
+                            + " with ?consistent, conflicting semantics.");
         }
-        return new BlockingQueryOptions(index(query), timeout(query), stale ? Freshness.LOCAL : Freshness.LINEARIZABLE);
+        return new BlockingQueryOptions(
+                index(query), timeout(query), maxStaleness, isConsistent ? "consistent" : "leader", isCached);
+    }
+
+    /** How a read that starts now must be made. */
+    Freshness freshness(Replica replica) {
+        boolean isLocal = maxStaleness == null
+                ? isCached && !replica.standing().hasLeader()
+                : replica.sinceLeaderContact().compareTo(maxStaleness) <= 0;
+        return isLocal ? Freshness.LOCAL : Freshness.LINEARIZABLE;
     }
 
     private static long index(RequestFields query) {
         Optional<String> text = query.find("index");
         try {
-            return text.isEmpty() ? 0 : Math.max(0, Long.parseLong(text.get()));
+            // Some clients send -1 for no index. No revision is as high as the other values that do not fit a long.
+            return text.isEmpty() || text.get().equals("-1") ? 0 : Math.max(0, Long.parseUnsignedLong(text.get()));
         } catch (NumberFormatException e) {
             throw new WebException(400, "Invalid index");
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Threads:</b> any; nothing blocks.
  */
 record BlockingReads(Replica replica, KvLayout layout, BlockingQueries blockingQueries) {
-    /** A response, and a revision since which its content has not changed. */
+    /** A response, and the revision of the last change of what it was made from. */
     record IndexedResponse(WebResponse response, long index) {}
 
     /** Reads what a caller may see, at the revision of an empty snapshot. */
@@ -40,8 +40,10 @@ record BlockingReads(Replica replica, KvLayout layout, BlockingQueries blockingQ
                         store -> ConsulKvSnapshot.atNewest(store, layout, snapshot -> {
                             Rights rights = replica.rights(caller);
                             IndexedResponse found = view.read(store, snapshot, rights);
-                            // A restore counts as a change of everything, so that indexes keep rising.
-                            long index = Math.max(found.index(), snapshot.restoredRevision());
+                            // The store may have changed again since the snapshot. A restore counts as a change of
+                            // everything.
+                            long index =
+                                    Math.max(Math.min(found.index(), snapshot.revision()), snapshot.restoredRevision());
                             return new BlockingQueries.Result(
                                     found.response()::toFuture,
                                     index,

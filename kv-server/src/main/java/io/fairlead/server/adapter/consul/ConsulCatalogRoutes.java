@@ -217,7 +217,7 @@ final class ConsulCatalogRoutes {
     // ------------------------------------------------------------------------------------------------ the catalog
 
     private Document serviceNames(WebRequest request, RegistrySnapshot directory) {
-        FilterExpression filter = FilterExpression.of(request.query());
+        FilterExpression filter = FilterExpression.of(request);
         boolean wantsAll = request.query().find("filter").isEmpty();
         TagsByName names = new TagsByName();
         Stream<Part> services = JsonStream.parts(visibleInstances(directory), (json, registered) -> {
@@ -279,7 +279,7 @@ final class ConsulCatalogRoutes {
             Stream<RegisteredInstance> instances,
             Function<RegisteredInstance, ObjectNode> view,
             Predicate<JsonNode> isWanted) {
-        FilterExpression filter = FilterExpression.of(request.query());
+        FilterExpression filter = FilterExpression.of(request);
         Set<String> tags = request.query().all().stream()
                 .filter(field ->
                         field.getKey().equals("tag") && !field.getValue().isEmpty())
@@ -366,7 +366,7 @@ final class ConsulCatalogRoutes {
     }
 
     private Document checks(WebRequest request, Stream<RegisteredInstance> instances, String state) {
-        FilterExpression filter = FilterExpression.of(request.query());
+        FilterExpression filter = FilterExpression.of(request);
         boolean includesNodeChecks = !request.path().contains("/health/checks/");
         Set<String> seenNodes = new HashSet<>();
         return Document.of(JsonStream.array(instances, (json, registered) -> {
@@ -419,7 +419,7 @@ final class ConsulCatalogRoutes {
     // ------------------------------------------------------------------------------------------------ the agent's own
 
     private Document agentServices(WebRequest request, RegistrySnapshot directory, Rights rights) {
-        FilterExpression filter = FilterExpression.of(request.query());
+        FilterExpression filter = FilterExpression.of(request);
         Set<String> seen = new HashSet<>();
         Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(visibleInstances(directory), rights);
         return Document.of(JsonStream.object(instances, (json, registered) -> {
@@ -471,7 +471,7 @@ final class ConsulCatalogRoutes {
     }
 
     private Document agentChecks(WebRequest request, RegistrySnapshot directory, Rights rights) {
-        FilterExpression filter = FilterExpression.of(request.query());
+        FilterExpression filter = FilterExpression.of(request);
         Set<String> seen = new HashSet<>();
         Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(visibleInstances(directory), rights);
         return Document.of(JsonStream.object(instances, (json, registered) -> {

@@ -55,13 +55,6 @@ final class ConsulResponses {
         return WebResponse.json(200, Boolean.toString(value));
     }
 
-    /** Adds the headers that clients require in the response to a blocking query. */
-    static WebResponse withIndex(long index, WebResponse response) {
-        return response.withHeader("X-Consul-Index", Long.toString(Math.max(1, index)))
-                .withHeader("X-Consul-KnownLeader", "true")
-                .withHeader("X-Consul-LastContact", "0");
-    }
-
     /**
      * Marks a list that may be incomplete. This must depend only on the permissions: if it depended on what was left out,
      * a client could find hidden names by trying prefixes. As in Consul, anonymous callers are not told.

@@ -66,7 +66,7 @@ final class ConsulStatusRoutes {
     private CompletionStage<WebResponse> peers(WebRequest request) {
         return listMembers(request).thenApply(members -> {
             ArrayNode json = ConsulCatalogJson.array();
-            members.forEach(member -> json.add(address(member)));
+            members.stream().filter(member -> !member.getIsLearner()).forEach(member -> json.add(address(member)));
             return ConsulResponses.json(json);
         });
     }

@@ -1,10 +1,15 @@
 package io.fairlead.server.adapter.consul;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.adapter.consul.FilterFields.Type;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.common.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -19,7 +24,8 @@ import java.util.stream.Stream;
  */
 final class FilterExpression {
     private static final Pattern TOKEN = Pattern.compile(
-            "\\s*(?:(\\()|(\\))|(==|!=)|\"((?:[^\"\\\\]|\\\\.)*+)\"|`([^`]*)`|([^\\s()=!\"`\\[]+(?:\\[\"[^\"]*\"])?))");
+            "\\s*(?:(\\()|(\\))|(==|!=)|\"((?:[^\"\\\\]|\\\\.)*+)\"|`([^`]*)`|([^\\s()=!\"`\\[]+(?:\\[(?:\"[^\"]*\"|`[^`]*`)][^\\s()=!\"`\\[]*+)*+))");
+    private static final Pattern SELECTOR_PART = Pattern.compile("\\[\"([^\"]*)\"]|\\[`([^`]*)`]|(?:^|\\.)([^.\\[]*)");
 
     private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d{1,4},)?(\\d{1,4}),?}");
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z-]*i");
@@ -34,13 +40,14 @@ final class FilterExpression {
     private long patternSize;
     private long steps;
 
-    private FilterExpression(String text) {
-        condition = text.isEmpty() ? any -> true : new Parser(tokenize(text)).parse();
+    /** Parses a filter for the entries at a path. */
+    FilterExpression(String text, String path) {
+        condition = text.isEmpty() ? any -> true : new Parser(tokenize(text), FilterFields.ofPath(path)).parse();
     }
 
     /** Parses the filter of a request; without one, everything matches. */
-    static FilterExpression of(RequestFields query) {
-        return new FilterExpression(query.find("filter").orElse(""));
+    static FilterExpression of(WebRequest request) {
+        return new FilterExpression(request.query().find("filter").orElse(""), request.path());
     }
 
     /** Whether the filter of a request may take long even for a few entries. This does not parse it. */
@@ -62,6 +69,18 @@ final class FilterExpression {
     /** A token of an expression. A quoted token is never an operator. */
     private record Token(String text, boolean isQuoted) {}
 
+    /** One name in a selector. A key of a map may be absent, whereas an absent field has its zero value. */
+    private record Step(String name, boolean isKey) {}
+
+    private record Selector(String text, List<Step> path, Type type) {
+        Selector refuse(String operator, Type... unsuitable) {
+            if (List.of(unsuitable).contains(type)) {
+                throw syntaxError("Invalid match operator \"" + operator + "\" for selector \"" + text + "\"");
+            }
+            return this;
+        }
+    }
+
     private static List<Token> tokenize(String text) {
         ConsulResponses.check(ConsulLimits.FILTER_LENGTH, text.length());
         List<Token> tokens = new ArrayList<>();
@@ -73,13 +92,20 @@ final class FilterExpression {
                 throw syntaxError("syntax error at '" + text.substring(end, Math.min(text.length(), end + 100)) + "'");
             }
             boolean isQuoted = matcher.group(4) != null || matcher.group(5) != null;
-            String quoted = matcher.group(4) != null
-                    ? matcher.group(4).replaceAll("\\\\(.)", "$1")
-                    : String.valueOf(matcher.group(5));
+            String quoted = matcher.group(4) != null ? unescape(matcher.group(4)) : String.valueOf(matcher.group(5));
             tokens.add(new Token(isQuoted ? quoted : matcher.group().strip(), isQuoted));
             end = matcher.end();
         }
         return tokens;
+    }
+
+    /** Go's escapes are nearly those of JSON. Any other escaped character stands for itself. */
+    private static String unescape(String quoted) {
+        try {
+            return Json.MAPPER.readValue('"' + quoted + '"', String.class);
+        } catch (JsonProcessingException e) {
+            return quoted.replaceAll("\\\\(.)", "$1");
+        }
     }
 
     private static WebException syntaxError(String reason) {
@@ -89,10 +115,12 @@ final class FilterExpression {
     /** Parses with Consul's operator precedence, from lowest to highest: {@code or}, {@code and}, {@code not}. */
     private final class Parser {
         private final List<Token> tokens;
+        private final FilterFields fields;
         private int next;
         private int depth;
 
-        Parser(List<Token> tokens) {
+        Parser(List<Token> tokens, FilterFields fields) {
+            this.fields = fields;
             this.tokens = tokens;
         }
 
@@ -160,40 +188,71 @@ final class FilterExpression {
         private Predicate<JsonNode> parseComparison() {
             Token first = nextToken("a field or a value");
             if (accept("==")) {
-                return equal(first.text(), nextToken("a value").text());
+                return equal(select(first), nextToken("a value").text(), false);
             }
             if (accept("!=")) {
-                return equal(first.text(), nextToken("a value").text()).negate();
+                return equal(select(first), nextToken("a value").text(), true);
             }
             if (accept("is")) {
                 boolean isNot = accept("not");
                 if (!accept("empty")) {
                     throw syntaxError("expected 'empty' after 'is'");
                 }
-                Predicate<JsonNode> empty = field(first.text(), Parser::isEmpty);
-                return isNot ? empty.negate() : empty;
+                Selector field = select(first).refuse("Is Empty", Type.NUMBER, Type.BOOLEAN);
+                return test(field, isNot, true, Parser::isEmpty);
             }
             boolean isNot = accept("not");
-            Predicate<JsonNode> found;
             if (accept("in")) {
-                found = contains(nextToken("a field").text(), first.text());
-            } else if (accept("contains")) {
-                found = contains(first.text(), nextToken("a value").text());
-            } else if (accept("matches")) {
-                found = matchesPattern(first.text(), nextToken("a pattern").text());
-            } else {
-                throw syntaxError(
-                        "expected an operator (==, !=, in, contains, matches, is) after '" + first.text() + "'");
+                return contains(select(nextToken("a field")), first.text(), isNot);
             }
-            return isNot ? found.negate() : found;
+            if (accept("contains")) {
+                return contains(select(first), nextToken("a value").text(), isNot);
+            }
+            if (accept("matches")) {
+                return matchesPattern(select(first), nextToken("a pattern").text(), isNot);
+            }
+            throw syntaxError("expected an operator (==, !=, in, contains, matches, is) after '" + first.text() + "'");
         }
 
-        private Predicate<JsonNode> equal(String field, String value) {
-            return field(field, found -> hasElement(found, value));
+        /** Resolves a selector. {@code Meta.version} and {@code Meta["version"]} are the same. */
+        private Selector select(Token token) {
+            List<String> names = SELECTOR_PART
+                    .matcher(token.text())
+                    .results()
+                    .map(part -> Objects.requireNonNullElse(
+                            part.group(3), part.group(1) == null ? part.group(2) : part.group(1)))
+                    .toList();
+            ConsulResponses.check(ConsulLimits.FILTER_DEPTH, names.size());
+            List<Step> path = new ArrayList<>();
+            FilterFields field = fields;
+            for (String name : names) {
+                path.add(new Step(name, field.type() == Type.MAP));
+                field = field.get(name);
+                if (field == null) {
+                    throw syntaxError("Selector \"" + token.text() + "\" is not valid");
+                }
+            }
+            return new Selector(token.text(), path, field.type());
+        }
+
+        private Predicate<JsonNode> equal(Selector field, String value, boolean isNot) {
+            field.refuse("Equal", Type.OBJECT, Type.MAP);
+            if (field.type == Type.NUMBER && value.matches("[-+]?\\d{1,18}")) {
+                long number = Long.parseLong(value);
+                return test(field, isNot, false, found -> found.asLong() == number);
+            }
+            if (field.type == Type.BOOLEAN && value.matches("[01tTfF]|true|True|TRUE|false|False|FALSE")) {
+                boolean isTrue = value.matches("[1tT].*");
+                return test(field, isNot, false, found -> found.asBoolean() == isTrue);
+            }
+            if (field.type == Type.NUMBER || field.type == Type.BOOLEAN) {
+                throw syntaxError("Failed to coerce value \"" + value + "\" for selector \"" + field.text + "\"");
+            }
+            return test(field, isNot, false, found -> hasElement(found, value));
         }
 
         private boolean hasElement(JsonNode found, String value) {
-            return elements(found).map(JsonNode::asText).anyMatch(text -> {
+            return elements(found).map(element -> element.asText("")).anyMatch(text -> {
                 spend(ELEMENT_STEPS + Math.min(text.length(), value.length()) / 16);
                 return text.equals(value);
             });
@@ -203,7 +262,8 @@ final class FilterExpression {
             return found.isArray() ? found.valueStream() : Stream.of(found);
         }
 
-        private Predicate<JsonNode> matchesPattern(String field, String text) {
+        private Predicate<JsonNode> matchesPattern(Selector field, String text, boolean isNot) {
+            field.refuse("Matches", Type.OBJECT, Type.MAP);
             ConsulResponses.check(ConsulLimits.PATTERN_LENGTH, text.length());
             long size = expandedSize(text);
             patternSize += size;
@@ -214,12 +274,16 @@ final class FilterExpression {
             }
             try {
                 var pattern = com.google.re2j.Pattern.compile(text);
-                return field(
+                return test(
                         field,
-                        found -> elements(found).map(JsonNode::asText).anyMatch(one -> {
-                            spend(ELEMENT_STEPS + size * (one.length() + 1));
-                            return pattern.matcher(one).find();
-                        }));
+                        isNot,
+                        false,
+                        found -> elements(found)
+                                .map(element -> element.asText(""))
+                                .anyMatch(one -> {
+                                    spend(ELEMENT_STEPS + size * (one.length() + 1));
+                                    return pattern.matcher(one).find();
+                                }));
             } catch (com.google.re2j.PatternSyntaxException e) {
                 throw syntaxError(String.valueOf(e.getMessage()));
             }
@@ -243,37 +307,42 @@ final class FilterExpression {
         }
 
         private static boolean isEmpty(JsonNode node) {
-            return node.isContainerNode() ? node.isEmpty() : node.asText().isEmpty();
+            return node.isContainerNode() ? node.isEmpty() : node.asText("").isEmpty();
         }
 
-        private Predicate<JsonNode> contains(String field, String value) {
-            return field(field, within -> {
+        private Predicate<JsonNode> contains(Selector field, String value, boolean isNot) {
+            return test(field.refuse("In", Type.OBJECT, Type.NUMBER, Type.BOOLEAN), isNot, false, within -> {
                 if (within.isContainerNode()) {
                     return within.isObject() ? within.has(value) : hasElement(within, value);
                 }
-                spend(within.asText().length() * (1L + value.length() / 4));
-                return within.asText().contains(value);
+                spend(within.asText("").length() * (1L + value.length() / 4));
+                return within.asText("").contains(value);
             });
         }
 
-        /** Applies a test to a field. {@code Meta.version} and {@code Meta["version"]} are the same. */
-        private Predicate<JsonNode> field(String field, Predicate<JsonNode> test) {
-            List<String> parts =
-                    List.of(field.replace("[\"", ".").replace("\"]", "").split("\\.", -1));
-            ConsulResponses.check(ConsulLimits.FILTER_DEPTH, parts.size());
-            return json -> {
-                JsonNode found = json;
-                for (String part : parts) {
-                    found = found.isArray()
-                            ? ConsulCatalogJson.array()
-                                    .addAll(found.valueStream()
-                                            .flatMap(one -> elements(one.path(part)))
-                                            .toList())
-                            : found.path(part);
-                    spend(1 + (found.isArray() ? ELEMENT_STEPS * found.size() : 0));
-                }
-                return test.test(found);
-            };
+        /**
+         * Applies a test to a field. In a list of objects it is enough that one passes, also if the test is negated:
+         * {@code Checks.Status != passing} selects the entries that have a check in another state.
+         *
+         * @param ifAbsent the result of the test for a key that a map does not have
+         */
+        private Predicate<JsonNode> test(Selector field, boolean isNot, boolean ifAbsent, Predicate<JsonNode> test) {
+            return json -> anyAt(json, field.path, isNot ? test.negate() : test, ifAbsent != isNot);
+        }
+
+        private boolean anyAt(JsonNode json, List<Step> path, Predicate<JsonNode> test, boolean ifAbsent) {
+            spend(1);
+            if (path.isEmpty()) {
+                return test.test(json);
+            }
+            if (json.isArray()) {
+                spend(ELEMENT_STEPS * json.size());
+                return json.valueStream().anyMatch(one -> anyAt(one, path, test, ifAbsent));
+            }
+            Step step = path.get(0);
+            return step.isKey && !json.has(step.name)
+                    ? ifAbsent
+                    : anyAt(json.path(step.name), path.subList(1, path.size()), test, ifAbsent);
         }
     }
 }

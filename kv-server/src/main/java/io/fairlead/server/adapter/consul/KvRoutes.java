@@ -2,7 +2,6 @@ package io.fairlead.server.adapter.consul;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Rights;
@@ -13,19 +12,24 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the key-value and transaction endpoints, {@code /v1/kv} and {@code /v1/txn}. */
 final class KvRoutes {
 
     private static final String NO_SESSION = "invalid session";
+    private static final int MAX_QUOTED_VERB = 100;
 
     private final KvTxnExecutor keys;
     private final KvLayout names;
@@ -76,20 +80,35 @@ final class KvRoutes {
                 (store, empty, rights) -> isPrefix
                         ? findTree(store, empty, rights, query, key)
                         : findKey(
+                                store,
                                 empty.read(
                                         store, ConsulKvSnapshot.requiredRanges(names, operations, rights), any -> {}),
+                                rights,
                                 query,
                                 key));
     }
 
-    /**
-     * Deletions and expired locks leave no revision. Where they may have occurred, the index is the store's revision.
-     */
-    private static BlockingReads.IndexedResponse findKey(ConsulKvSnapshot snapshot, RequestFields query, String name) {
+    private BlockingReads.IndexedResponse findKey(
+            KvStore store, ConsulKvSnapshot snapshot, Rights rights, RequestFields query, String name) {
         KeyState key = snapshot.key(name);
+        // Clients use the ModifyIndex and the index of a key in place of each other. After the end of a lock's session,
+        // the ModifyIndex is below the revision of that change, so it cannot be compared with a higher index.
+        boolean hasLostHolder = key.modifyIndex != snapshot.modRevision(names.storeKey(name));
+        boolean isModifyIndex = hasLostHolder
+                ? BlockingQueryOptions.of(query).index() <= key.modifyIndex
+                : key.exists() && (key.lockIndex == 0 || key.session != null);
+        WebResponse response;
+        if (!key.exists()) {
+            response = WebResponse.empty(404);
+        } else if (hasParameter(query, "raw")) {
+            response = WebResponse.of(200, "text/plain; charset=utf-8", HttpBody.of(key.value.toByteArray()))
+                    .withHeader("x-content-type-options", "nosniff")
+                    .withHeader("content-security-policy", "sandbox");
+        } else {
+            response = entriesResponse(Stream.of(key), JsonStream::toWholeBody);
+        }
         return new BlockingReads.IndexedResponse(
-                key.exists() ? entriesResponse(query, Stream.of(key), JsonStream::toWholeBody) : WebResponse.empty(404),
-                key.exists() && key.lockIndex == 0 ? key.modifyIndex : snapshot.revision());
+                response, isModifyIndex ? key.modifyIndex : store.lastChange(names.watchedRanges(name, false, rights)));
     }
 
     private BlockingReads.IndexedResponse findTree(
@@ -105,21 +124,14 @@ final class KvRoutes {
             Stream<String> found = JsonStream.untilNull(() -> tree.nextName(separator));
             response = ConsulResponses.json(JsonStream.array(found, JsonGenerator::writeString));
         } else {
-            response = entriesResponse(query, JsonStream.untilNull(tree::nextKey), JsonStream::toBody);
+            response = entriesResponse(JsonStream.untilNull(tree::nextKey), JsonStream::toBody);
         }
         return new BlockingReads.IndexedResponse(
-                ConsulResponses.markFiltered(!names.mayReadTree(prefix, rights), rights, response), empty.revision());
+                ConsulResponses.markFiltered(!names.mayReadTree(prefix, rights), rights, response),
+                store.lastChange(names.watchedRanges(prefix, true, rights)));
     }
 
-    private static WebResponse entriesResponse(
-            RequestFields query, Stream<KeyState> keys, Function<JsonStream, HttpBody> toBody) {
-        if (hasParameter(query, "raw")) {
-            return WebResponse.of(
-                            200,
-                            "application/octet-stream",
-                            HttpBody.of(keys.findFirst().orElseThrow().value.toByteArray()))
-                    .withHeader("content-security-policy", "sandbox");
-        }
+    private static WebResponse entriesResponse(Stream<KeyState> keys, Function<JsonStream, HttpBody> toBody) {
         JsonStream entries = new JsonStream(JsonStream.array(keys, (json, key) -> writeEntry(json, key, true, 0)));
         return WebResponse.of(200, WebResponse.JSON, toBody.apply(entries));
     }
@@ -178,8 +190,9 @@ final class KvRoutes {
             case "release" -> "unlock";
             default -> "set";
         };
-        String session =
-                verb.equals("lock") || verb.equals("unlock") ? query.find(mode).orElse("") : "";
+        String session = verb.equals("lock") || verb.equals("unlock")
+                ? query.find(mode).orElseThrow(() -> new WebException(400, "missing session"))
+                : "";
         return keys.write(
                         request.caller(),
                         List.of(new KvOperation(
@@ -204,7 +217,9 @@ final class KvRoutes {
     }
 
     private static long parseUnsigned(RequestFields query, String name) {
-        return query.find(name).map(text -> parseUnsigned(name, text)).orElse(0L);
+        String text = query.get(name);
+        // An empty cas must not become 0, which has a meaning.
+        return text == null || (text.isEmpty() && name.equals("flags")) ? 0 : parseUnsigned(name, text);
     }
 
     private static long parseUnsigned(String name, String text) {
@@ -233,6 +248,9 @@ final class KvRoutes {
     // ------------------------------------------------------------------------------------------------ transactions
 
     private CompletionStage<WebResponse> transact(WebRequest request, JsonBody json) {
+        if (!json.json().isArray() && !json.json().isNull()) {
+            throw new WebException(400, "Failed to parse body: expected a JSON array of operations");
+        }
         List<JsonBody> body = json.elements();
         if (ConsulLimits.OPERATIONS.isExceededBy(body.size())) {
             throw new WebException(
@@ -241,27 +259,43 @@ final class KvRoutes {
                             + ")");
         }
         List<KvOperation> operations = new ArrayList<>();
+        List<KvTxnResult.Failure> invalid = new ArrayList<>();
         for (JsonBody one : body) {
-            operations.add(parseOperation(one.get("KV")));
+            UnsupportedInput.refuse(one, "Node", "Service", "Check", "Session");
+            if (!one.get("KV").isPresent()) {
+                throw new WebException(400, "only KV operations are supported in a transaction");
+            }
+            KvOperation operation = parseOperation(one.get("KV").get("Verb").text(), one.get("KV"));
+            if (operation.key().isEmpty() && !operation.isTreeOperation()) {
+                invalid.add(new KvTxnResult.Failure(operations.size(), "Must provide key"));
+            } else if (!KvOperation.VERBS.contains(operation.verb())) {
+                String verb = operation
+                        .verb()
+                        .substring(0, Math.min(MAX_QUOTED_VERB, operation.verb().length()));
+                invalid.add(new KvTxnResult.Failure(operations.size(), "unknown KV verb \"" + verb + "\""));
+            }
+            operations.add(operation);
         }
-        return keys.transact(request.caller(), operations, KvRoutes::txnResponse)
+        if (!invalid.isEmpty()) {
+            return txnResponse(new KvTxnResult(List.of(), invalid, 0, true), null)
+                    .toFuture();
+        }
+        Replica replica = reads.replica();
+        boolean isReadOnly = operations.stream().allMatch(KvOperation::isRead);
+        Freshness freshness = isReadOnly && replica.isWhole()
+                ? BlockingQueryOptions.of(request.query()).freshness(replica)
+                : Freshness.LINEARIZABLE;
+        return keys.transact(
+                        request.caller(),
+                        operations,
+                        freshness,
+                        outcome -> txnResponse(outcome, isReadOnly ? QueryMeta.of(replica, freshness) : null))
                 .thenApply(response -> {
-                    Rights rights = reads.replica().rights(request.caller());
+                    Rights rights = replica.rights(request.caller());
                     boolean isFiltered = operations.stream()
                             .anyMatch(one -> one.readsTree() && !names.mayReadTree(one.key(), rights));
                     return ConsulResponses.markFiltered(isFiltered, rights, response);
                 });
-    }
-
-    private static KvOperation parseOperation(JsonBody body) {
-        if (!body.isPresent()) {
-            throw new WebException(400, "only KV operations are supported in a transaction");
-        }
-        String verb = body.get("Verb").text();
-        if (!KvOperation.VERBS.contains(verb)) {
-            throw new WebException(400, "Unknown KV operation: '" + verb + "'");
-        }
-        return parseOperation(verb, body);
     }
 
     static KvOperation parseOperation(String verb, JsonBody body) {
@@ -289,27 +323,24 @@ final class KvRoutes {
         return body.isPresent() ? parseUnsigned("a number", body.json().asText()) : 0;
     }
 
-    private static WebResponse txnResponse(KvTxnResult outcome) {
-        if (outcome.isFailed()) {
-            ObjectNode json = Json.MAPPER.createObjectNode();
-            json.putNull("Results");
-            ArrayNode errors = json.putArray("Errors");
-            outcome.failures()
-                    .forEach(failure -> errors.addObject()
-                            .put("OpIndex", failure.operationIndex())
-                            .put("What", failure.message()));
-            return WebResponse.of(
-                    409, WebResponse.JSON, ConsulResponses.json(json).content());
-        }
-        Stream<JsonStream.Part> results = JsonStream.array(outcome.results().stream(), (json, result) -> {
-            json.writeStartObject();
-            json.writeFieldName("KV");
-            writeEntry(json, result.key(), result.hasValue(), outcome.revision());
-            for (String other : List.of("Node", "Service", "Check")) {
-                json.writeNullField(other);
-            }
-            json.writeEndObject();
-        });
+    /** Renders the outcome. {@code meta} is null unless the transaction only reads. */
+    private static WebResponse txnResponse(KvTxnResult outcome, @Nullable QueryMeta meta) {
+        Stream<JsonStream.Part> results = outcome.isFailed()
+                ? Stream.of(JsonGenerator::writeNull)
+                : JsonStream.array(outcome.results().stream(), (json, result) -> {
+                    json.writeStartObject();
+                    json.writeFieldName("KV");
+                    writeEntry(json, result.key(), result.hasValue(), outcome.revision());
+                    for (String other : List.of("Node", "Service", "Check")) {
+                        json.writeNullField(other);
+                    }
+                    json.writeEndObject();
+                });
+        ArrayNode errors = Json.MAPPER.createArrayNode();
+        outcome.failures()
+                .forEach(failure -> errors.addObject()
+                        .put("OpIndex", failure.operationIndex())
+                        .put("What", failure.message()));
         JsonStream whole = new JsonStream(JsonStream.between(
                 json -> {
                     json.writeStartObject();
@@ -317,9 +348,19 @@ final class KvRoutes {
                 },
                 results,
                 json -> {
-                    json.writeNullField("Errors");
+                    json.writeObjectField("Errors", outcome.isFailed() ? errors : null);
+                    if (meta != null) {
+                        json.writeNumberField("Index", 0);
+                        json.writeNumberField("LastContact", TimeUnit.MILLISECONDS.toNanos(meta.lastContactMillis()));
+                        json.writeBooleanField("KnownLeader", meta.knowsLeader());
+                        json.writeStringField("ConsistencyLevel", "");
+                    }
                     json.writeEndObject();
                 }));
-        return WebResponse.of(200, WebResponse.JSON, outcome.isReserved() ? whole.toWholeBody() : whole.toBody());
+        WebResponse response = WebResponse.of(
+                outcome.isFailed() ? 409 : 200,
+                WebResponse.JSON,
+                outcome.isReserved() ? whole.toWholeBody() : whole.toBody());
+        return meta == null ? response : meta.addTo(response);
     }
 }

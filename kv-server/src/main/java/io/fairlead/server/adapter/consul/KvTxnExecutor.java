@@ -141,22 +141,33 @@ final class KvTxnExecutor {
 
     /** Executes all operations or none. Only the failures in the result are meaningful. */
     CompletionStage<KvTxnResult> write(Caller caller, List<KvOperation> operations) {
-        return execute(caller, operations, false, result -> result);
+        return execute(caller, operations, Freshness.LINEARIZABLE, false, result -> result);
     }
 
-    /** Executes all operations or none, and renders the keys as they were at commit while their memory is reserved. */
+    /**
+     * Executes all operations or none, and renders the keys as they were at commit while their memory is reserved.
+     *
+     * @param freshness must be linearizable unless the operations only read
+     */
     CompletionStage<WebResponse> transact(
-            Caller caller, List<KvOperation> operations, Function<KvTxnResult, WebResponse> render) {
-        return execute(caller, operations, true, render);
+            Caller caller,
+            List<KvOperation> operations,
+            Freshness freshness,
+            Function<KvTxnResult, WebResponse> render) {
+        return execute(caller, operations, freshness, true, render);
     }
 
     private <T> CompletionStage<T> execute(
-            Caller caller, List<KvOperation> operations, boolean returnsResults, Function<KvTxnResult, T> render) {
+            Caller caller,
+            List<KvOperation> operations,
+            Freshness freshness,
+            boolean returnsResults,
+            Function<KvTxnResult, T> render) {
         // After a conflict this member has applied an entry that was proposed during the call, which is as good as a
         // barrier.
         return OptimisticUpdate.run("the keys", attempt -> {
             TxnMemory memory = new TxnMemory(replica.memory());
-            return read(caller, operations, attempt == 1 ? Freshness.LINEARIZABLE : Freshness.LOCAL, memory)
+            return read(caller, operations, attempt == 1 ? freshness : Freshness.LOCAL, memory)
                     .thenComposeAsync(
                             input -> attempt(caller, operations, input, memory, returnsResults, attempt > 1),
                             memory::execute)

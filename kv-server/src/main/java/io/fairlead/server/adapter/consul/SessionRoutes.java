@@ -113,7 +113,8 @@ record SessionRoutes(ConsulSessionStore sessions, SessionAccess access, Blocking
             }
             ArrayNode json = ConsulCatalogJson.array();
             return new BlockingReads.IndexedResponse(
-                    ConsulResponses.json(session == null ? json : json.add(session.toApiJson())), found.revision());
+                    ConsulResponses.json(session == null ? json : json.add(session.toApiJson())),
+                    isVisible ? store.lastChange(List.of(KvLayout.single(KvLayout.SESSIONS + id))) : 0);
         });
     }
 
@@ -127,7 +128,8 @@ record SessionRoutes(ConsulSessionStore sessions, SessionAccess access, Blocking
                     json.writeTree(session.toApiJson());
                 }
             }));
-            return new BlockingReads.IndexedResponse(response, empty.revision());
+            return new BlockingReads.IndexedResponse(
+                    response, access.maySeeAny(rights) ? store.lastChange(List.of(SessionAccess.ALL)) : 0);
         });
     }
 }

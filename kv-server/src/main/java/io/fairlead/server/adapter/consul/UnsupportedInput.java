@@ -101,7 +101,10 @@ final class UnsupportedInput {
             case BOOLEAN -> !value.asBoolean();
             case NUMBER -> value.asDouble() == 0;
             case ARRAY -> value.isEmpty();
-            case OBJECT -> value.properties().stream().allMatch(field -> isUnset(field.getKey(), field.getValue()));
+            // An empty SidecarService asks for a sidecar with the default settings.
+            case OBJECT ->
+                !JsonBody.normalize(name).equals("sidecarservice")
+                        && value.properties().stream().allMatch(field -> isUnset(field.getKey(), field.getValue()));
             default -> true;
         };
     }

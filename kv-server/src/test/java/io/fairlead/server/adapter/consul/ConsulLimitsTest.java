@@ -122,6 +122,7 @@ class ConsulLimitsTest {
                 .transact(
                         pausesBeforeItsWrite,
                         operations,
+                        Replica.Freshness.LINEARIZABLE,
                         result -> WebResponse.text(200, result.results().size() + " " + result.isReserved()));
         Runnable propose = proposal.get();
         consul.put("growing/a", "x".repeat(60_000));

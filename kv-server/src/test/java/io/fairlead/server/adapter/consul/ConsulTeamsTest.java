@@ -417,6 +417,7 @@ class ConsulTeamsTest {
                 "POST",
                 "/v3/kv/put",
                 json("{'key':'%s','value':'%s'}").formatted(base64("@sys/limits/user/waits"), base64("watches=4")));
+        put(as("waits"), "/v1/kv/waits/newest", "1");
         String block = "index=" + indexOf(get(as("waits"), "/v1/kv/?keys"));
         List<CompletableFuture<Answer>> waits = Stream.of(
                         "/v1/kv/?keys&" + block,

@@ -3,16 +3,17 @@ package io.fairlead.server.adapter.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.common.Json;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,20 +22,10 @@ import org.junit.jupiter.api.Timeout;
 class FilterExpressionTest {
     private static final JsonNode ENTRY = JsonNodeFactory.instance.objectNode().put("ID", "web-1");
 
-    private record Query(String filter) implements RequestFields {
-        @Override
-        public @Nullable String get(String name) {
-            return filter;
-        }
-
-        @Override
-        public List<Map.Entry<String, String>> all() {
-            return List.of(Map.entry("filter", filter));
-        }
-    }
+    private static final String PATH = "/v1/agent/services";
 
     private static boolean matches(String filter) {
-        return FilterExpression.of(new Query(filter)).matches(ENTRY);
+        return new FilterExpression(filter, PATH).matches(ENTRY);
     }
 
     private static void assertRejected(String filter, String message) {
@@ -114,6 +105,33 @@ class FilterExpressionTest {
     }
 
     @Test
+    void unknown_fields_and_unsuitable_operators_are_rejected() {
+        assertRejected("Metta.a == b", "Selector \"Metta.a\" is not valid");
+        assertRejected("Port.a == 1", "is not valid");
+        assertRejected("Port == x", "Failed to coerce value");
+        assertRejected("Weights == 1", "Invalid match operator");
+    }
+
+    @Test
+    void comparisons_follow_the_type_of_the_field() throws JsonProcessingException {
+        JsonNode entry = Json.MAPPER.readTree("""
+                {"Service": {"Port": 80, "Meta": {"a.b": "\u00e4"}, "TaggedAddresses": {"lan": {"Port": 1}}},
+                 "Checks": [{"Status": "passing"}, {"Status": "critical"}]}""");
+        Predicate<String> matches = filter -> new FilterExpression(filter, "/v1/health/service/web").matches(entry);
+
+        assertThat(List.of(
+                        "Checks.Status != passing",
+                        "Service.Meta[\"a.b\"] == \"\\u00e4\"",
+                        "Service.TaggedAddresses[\"lan\"].Port == 1",
+                        "Service.Meta.absent != \"\"",
+                        "Service.Kind == \"\" and Service.Connect.Native == F",
+                        "Service.Proxy.DestinationServiceName != db"))
+                .allMatch(matches);
+        assertThat(List.of("not Checks.Status == passing", "Service.Meta.absent == \"\"", "Service.Port != 80"))
+                .noneMatch(matches);
+    }
+
+    @Test
     void patterns_are_limited_together() {
         String one = "ID matches `(a.){100}`";
         assertThat(matches(one)).isFalse();
@@ -137,8 +155,7 @@ class FilterExpressionTest {
         assertRejected("not ".repeat(101) + "ID == a", "consul_filter_depth");
         assertRejected("a.".repeat(101) + "a == a", "consul_filter_depth");
         JsonNode large = JsonNodeFactory.instance.objectNode().put("ID", "a".repeat(100_000));
-        assertThatThrownBy(() ->
-                        FilterExpression.of(new Query("ID matches `a{999}b`")).matches(large))
+        assertThatThrownBy(() -> new FilterExpression("ID matches `a{999}b`", PATH).matches(large))
                 .hasMessageContaining("consul_filter_steps");
     }
 }

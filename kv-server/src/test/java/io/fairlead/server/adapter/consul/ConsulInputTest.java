@@ -1,0 +1,71 @@
+package io.fairlead.server.adapter.consul;
+
+import static io.fairlead.server.adapter.consul.ConsulCalls.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.KvCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Input that would change the result in Consul either works or is refused. */
+@KvCluster(options = "--consul-datacenter=East")
+@Timeout(60)
+class ConsulInputTest {
+    private final ConsulCalls consul;
+
+    ConsulInputTest(EmbeddedKv kv) {
+        consul = ConsulCalls.at(kv.members().get(0));
+    }
+
+    private Answer put(String path, String json) {
+        return consul.http().send("PUT", "/v1/" + path, json.replace('\'', '"'));
+    }
+
+    private static void assertRefused(Answer answer, int status, String text) {
+        assertThat(answer.body()).contains(text);
+        assertThat(answer.status()).isEqualTo(status);
+    }
+
+    @Test
+    void a_request_for_another_datacenter_changes_nothing() {
+        consul.put("app/db?dc=east", "local");
+
+        assertRefused(consul.http().send("DELETE", "/v1/kv/app/?recurse&dc=dc1"), 500, "No path to datacenter");
+        assertRefused(put("catalog/deregister", "{'Datacenter':'west','Node':'n'}"), 500, "No path to datacenter");
+        assertThat(consul.get("app/db?raw&dc=").body()).isEqualTo("local");
+        assertThat(consul.http().send("GET", "/v1/catalog/datacenters?dc=west").body())
+                .isEqualTo("[\"east\"]");
+    }
+
+    @Test
+    void unsupported_input_is_named_in_the_error() {
+        assertRefused(consul.get("a?ns=team"), 400, "\"ns\"");
+        assertRefused(consul.http().send("GET", "/v1/health/service/a?peer=p"), 400, "\"peer\"");
+        assertRefused(put("agent/service/register", "{'Name':'a','connect':{'sidecar_service':{}}}"), 400, "connect");
+        assertRefused(put("agent/service/register", "{'Name':'a','Checks':[{'Args':['x']}]}"), 400, "\"Args\"");
+        assertRefused(put("txn", "[{'KV':{'Verb':'get','Key':'a','Partition':'p'}}]"), 400, "\"Partition\"");
+        assertRefused(put("txn", "[{'Node':{'Verb':'get'}}]"), 400, "\"Node\"");
+        assertRefused(put("kv/a?cas=", ""), 400, "cas");
+    }
+
+    @Test
+    void what_clients_send_by_default_is_accepted() {
+        String service =
+                "{'Name':'plain','Kind':'','Namespace':'default','Meta':{'Kind':'x'},'Connect':{'Native':false},"
+                        + "'Proxy':{'MeshGateway':{},'Expose':{},'Upstreams':null}}";
+
+        assertThat(put("agent/service/register?ns=&partition=default", service).status())
+                .isEqualTo(200);
+        assertThat(consul.get("absent?filter=x&near=_agent&token=").status()).isEqualTo(404);
+    }
+
+    @Test
+    void raw_applies_only_to_a_single_key() {
+        consul.put("raw/a", "1");
+        consul.put("raw/b", "2");
+
+        assertThat(ok(consul.get("raw/?recurse&raw"))).hasSize(2);
+    }
+}
