@@ -2,7 +2,7 @@ package io.fairlead.server.adapter.consul;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.server.adapter.consul.FilterFields.Type;
+import io.fairlead.server.adapter.consul.FilterFields.FieldType;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -72,8 +72,8 @@ final class FilterExpression {
     /** One name in a selector. A key of a map may be absent, whereas an absent field has its zero value. */
     private record Step(String name, boolean isKey) {}
 
-    private record Selector(String text, List<Step> path, Type type) {
-        Selector refuse(String operator, Type... unsuitable) {
+    private record Selector(String text, List<Step> path, FieldType type) {
+        Selector refuse(String operator, FieldType... unsuitable) {
             if (List.of(unsuitable).contains(type)) {
                 throw syntaxError("Invalid match operator \"" + operator + "\" for selector \"" + text + "\"");
             }
@@ -198,7 +198,7 @@ final class FilterExpression {
                 if (!accept("empty")) {
                     throw syntaxError("expected 'empty' after 'is'");
                 }
-                Selector field = select(first).refuse("Is Empty", Type.NUMBER, Type.BOOLEAN);
+                Selector field = select(first).refuse("Is Empty", FieldType.NUMBER, FieldType.BOOLEAN);
                 return test(field, isNot, true, Parser::isEmpty);
             }
             boolean isNot = accept("not");
@@ -226,7 +226,7 @@ final class FilterExpression {
             List<Step> path = new ArrayList<>();
             FilterFields field = fields;
             for (String name : names) {
-                path.add(new Step(name, field.type() == Type.MAP));
+                path.add(new Step(name, field.type() == FieldType.MAP));
                 field = field.get(name);
                 if (field == null) {
                     throw syntaxError("Selector \"" + token.text() + "\" is not valid");
@@ -236,16 +236,16 @@ final class FilterExpression {
         }
 
         private Predicate<JsonNode> equal(Selector field, String value, boolean isNot) {
-            field.refuse("Equal", Type.OBJECT, Type.MAP);
-            if (field.type == Type.NUMBER && value.matches("[-+]?\\d{1,18}")) {
+            field.refuse("Equal", FieldType.OBJECT, FieldType.MAP);
+            if (field.type == FieldType.NUMBER && value.matches("[-+]?\\d{1,18}")) {
                 long number = Long.parseLong(value);
                 return test(field, isNot, false, found -> found.asLong() == number);
             }
-            if (field.type == Type.BOOLEAN && value.matches("[01tTfF]|true|True|TRUE|false|False|FALSE")) {
+            if (field.type == FieldType.BOOLEAN && value.matches("[01tTfF]|true|True|TRUE|false|False|FALSE")) {
                 boolean isTrue = value.matches("[1tT].*");
                 return test(field, isNot, false, found -> found.asBoolean() == isTrue);
             }
-            if (field.type == Type.NUMBER || field.type == Type.BOOLEAN) {
+            if (field.type == FieldType.NUMBER || field.type == FieldType.BOOLEAN) {
                 throw syntaxError("Failed to coerce value \"" + value + "\" for selector \"" + field.text + "\"");
             }
             return test(field, isNot, false, found -> hasElement(found, value));
@@ -263,7 +263,7 @@ final class FilterExpression {
         }
 
         private Predicate<JsonNode> matchesPattern(Selector field, String text, boolean isNot) {
-            field.refuse("Matches", Type.OBJECT, Type.MAP);
+            field.refuse("Matches", FieldType.OBJECT, FieldType.MAP);
             ConsulResponses.check(ConsulLimits.PATTERN_LENGTH, text.length());
             long size = expandedSize(text);
             patternSize += size;
@@ -311,7 +311,7 @@ final class FilterExpression {
         }
 
         private Predicate<JsonNode> contains(Selector field, String value, boolean isNot) {
-            return test(field.refuse("In", Type.OBJECT, Type.NUMBER, Type.BOOLEAN), isNot, false, within -> {
+            return test(field.refuse("In", FieldType.OBJECT, FieldType.NUMBER, FieldType.BOOLEAN), isNot, false, within -> {
                 if (within.isContainerNode()) {
                     return within.isObject() ? within.has(value) : hasElement(within, value);
                 }
@@ -340,7 +340,7 @@ final class FilterExpression {
                 return json.valueStream().anyMatch(one -> anyAt(one, path, test, ifAbsent));
             }
             Step step = path.get(0);
-            return step.isKey && !json.has(step.name)
+            return (step.isKey && !json.has(step.name))
                     ? ifAbsent
                     : anyAt(json.path(step.name), path.subList(1, path.size()), test, ifAbsent);
         }

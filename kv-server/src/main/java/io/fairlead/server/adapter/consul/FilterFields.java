@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The fields that a filter may select in the entries of one route, as Consul's API documentation lists them. Immutable. */
 final class FilterFields {
     /** The type of a field. */
-    enum Type {
+    enum FieldType {
         TEXT,
         NUMBER,
         BOOLEAN,
@@ -24,14 +24,14 @@ final class FilterFields {
 
     private static final String ANY_KEY = "*";
 
-    private static final FilterFields TEXT = new FilterFields(Type.TEXT, Map.of());
-    private static final FilterFields NUMBER = new FilterFields(Type.NUMBER, Map.of());
-    private static final FilterFields BOOLEAN = new FilterFields(Type.BOOLEAN, Map.of());
-    private static final FilterFields LIST = new FilterFields(Type.LIST, Map.of());
-    private static final FilterFields MESH = new FilterFields(Type.MESH, Map.of());
-    private static final FilterFields TEXTS = new FilterFields(Type.MAP, Map.of(ANY_KEY, TEXT));
+    private static final FilterFields TEXT = new FilterFields(FieldType.TEXT, Map.of());
+    private static final FilterFields NUMBER = new FilterFields(FieldType.NUMBER, Map.of());
+    private static final FilterFields BOOLEAN = new FilterFields(FieldType.BOOLEAN, Map.of());
+    private static final FilterFields LIST = new FilterFields(FieldType.LIST, Map.of());
+    private static final FilterFields MESH = new FilterFields(FieldType.MESH, Map.of());
+    private static final FilterFields TEXTS = new FilterFields(FieldType.MAP, Map.of(ANY_KEY, TEXT));
     private static final FilterFields ADDRESSES =
-            new FilterFields(Type.MAP, Map.of(ANY_KEY, object("Address").with(NUMBER, "Port")));
+            new FilterFields(FieldType.MAP, Map.of(ANY_KEY, object("Address").with(NUMBER, "Port")));
     private static final FilterFields WEIGHTS = object("").with(NUMBER, "Passing Warning");
     private static final FilterFields CONNECT = object("").with(BOOLEAN, "Native");
     private static final FilterFields LOCALITY = object("Region Zone");
@@ -53,7 +53,7 @@ final class FilterFields {
             .with(MESH, "Proxy");
 
     private static final FilterFields CHECK = object(
-                    "Node CheckID Name Status Notes Output ServiceID ServiceName Type Interval Timeout Namespace Partition PeerName")
+                    "Node CheckID Name Status Notes Output ServiceID ServiceName FieldType Interval Timeout Namespace Partition PeerName")
             .with(NUMBER, "ExposedPort")
             .with(LIST, "ServiceTags");
 
@@ -87,16 +87,16 @@ final class FilterFields {
             Map.entry("/agent/members", MEMBER),
             Map.entry("/agent/", SERVICE));
 
-    private final Type type;
+    private final FieldType type;
     private final Map<String, FilterFields> fields;
 
-    private FilterFields(Type type, Map<String, FilterFields> fields) {
+    private FilterFields(FieldType type, Map<String, FilterFields> fields) {
         this.type = type;
         this.fields = fields;
     }
 
     private static FilterFields object(String textFields) {
-        return new FilterFields(Type.OBJECT, Map.of()).with(TEXT, textFields);
+        return new FilterFields(FieldType.OBJECT, Map.of()).with(TEXT, textFields);
     }
 
     private FilterFields with(FilterFields field, String names) {
@@ -117,13 +117,13 @@ final class FilterFields {
                 .orElseThrow(() -> new IllegalArgumentException("this route has no filter"));
     }
 
-    Type type() {
+    FieldType type() {
         return type;
     }
 
     /** A field of this one; null if there is none. */
     @Nullable
     FilterFields get(String name) {
-        return type == Type.MESH ? this : fields.get(type == Type.MAP ? ANY_KEY : name);
+        return type == FieldType.MESH ? this : fields.get(type == FieldType.MAP ? ANY_KEY : name);
     }
 }
