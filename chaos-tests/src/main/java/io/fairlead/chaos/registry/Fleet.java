@@ -61,7 +61,8 @@ final class Fleet {
     }
 
     /** The committed record of an instance; null if there is none. */
-    @Nullable Instance record(String id) {
+    @Nullable
+    Instance record(String id) {
         return records.get(id);
     }
 
@@ -90,9 +91,9 @@ final class Fleet {
         }
     }
 
-    /** Probes an instance for the leader of {@code term}, and returns whether it works. */
-    boolean probe(String id, long term) {
-        return requireNonNull(probed.get(id)).onProbe(term);
+    /** Probes an instance for a member's process, and returns whether it works. */
+    boolean probe(String id, String process) {
+        return requireNonNull(probed.get(id)).onProbe(process);
     }
 
     /** The leader may see an instance of this process as overdue now. */

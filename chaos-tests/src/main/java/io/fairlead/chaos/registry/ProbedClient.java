@@ -11,12 +11,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that the leader probes, and that fails and recovers. It is marked unhealthy only after enough failed probes in a row, and
- * removed only after they have failed for {@code leaveAfterSeconds}, both as seen by the leader in whose term the change is committed.
+ * An instance that the members probe, and that fails and recovers. It is marked unhealthy only after its first probe or enough failed
+ * probes in a row, and removed only after they have failed for {@code leaveAfterSeconds}, both as seen by one process.
  */
 final class ProbedClient implements Fleet.Checker {
     /** How long a probe takes at most. */
     static final long TIMEOUT = SECONDS;
+
+    /** The share of a member that has failed moves when its lease has expired. */
+    private static final long TAKEOVER = 4 * SECONDS;
 
     private static final int INTERVAL_SECONDS = 1;
 
@@ -27,8 +30,8 @@ final class ProbedClient implements Fleet.Checker {
     private final int failures;
     private final int leaveAfterSeconds;
 
-    /** What the leader of each term has seen since the record last became healthy. */
-    private final Map<Long, Evidence> evidence = new HashMap<>();
+    /** What each process has seen since the record last became healthy. */
+    private final Map<String, Evidence> evidence = new HashMap<>();
 
     private boolean works = true;
     private long changedAt;
@@ -78,8 +81,8 @@ final class ProbedClient implements Fleet.Checker {
     }
 
     /** Returns whether the probe succeeds. */
-    boolean onProbe(long term) {
-        Evidence seen = evidence.computeIfAbsent(term, any -> new Evidence());
+    boolean onProbe(String process) {
+        Evidence seen = evidence.computeIfAbsent(process, any -> new Evidence());
         if (works) {
             seen.failed = 0;
             return true;
@@ -94,21 +97,30 @@ final class ProbedClient implements Fleet.Checker {
 
     @Override
     public void onCommitted(@Nullable Instance before, @Nullable Instance after, long term) {
-        Evidence seen = evidence.getOrDefault(term, new Evidence());
+        long longestFailing = evidence.values().stream()
+                .mapToLong(seen -> seen.longestFailing)
+                .max()
+                .orElse(0);
+        int mostFailed = evidence.values().stream()
+                .mapToInt(seen -> seen.mostFailed)
+                .max()
+                .orElse(0);
         if (before == null) {
             registeredAt = run.now();
             evidence.clear();
         } else if (after == null) {
-            if (isStrict() && seen.longestFailing < run.atLeast(leaveAfterSeconds * SECONDS)) {
-                violated("was removed in term " + term + ", whose leader saw it fail for " + time(seen.longestFailing));
+            if (isStrict() && longestFailing < run.atLeast(leaveAfterSeconds * SECONDS)) {
+                violated("was removed in term " + term + ", after one process saw it fail for " + time(longestFailing));
             }
         } else if (before.healthy() && !after.healthy()) {
-            if (isStrict() && seen.mostFailed < failures) {
-                violated("was marked in term " + term + ", whose leader saw " + seen.mostFailed + " failed probes");
+            if (isStrict() && mostFailed < (before.checks().get(0).output().isEmpty() ? 1 : failures)) {
+                violated("was marked in term " + term + ", after one process saw " + mostFailed + " failed probes");
             }
         } else if (!before.healthy() && after.healthy()) {
-            seen.mostFailed = seen.failed;
-            seen.longestFailing = 0;
+            for (Evidence seen : evidence.values()) {
+                seen.mostFailed = seen.failed;
+                seen.longestFailing = 0;
+            }
         }
     }
 
@@ -127,7 +139,8 @@ final class ProbedClient implements Fleet.Checker {
     public void checkDeadlines() {
         long perProbe = INTERVAL_SECONDS * SECONDS + TIMEOUT;
         long timeout = works ? perProbe : (failures + 1) * perProbe + leaveAfterSeconds * SECONDS;
-        if (awaitsDetection() && run.now() > clients.stability().deadline(Math.max(changedAt, registeredAt), timeout)) {
+        if (awaitsDetection()
+                && run.now() > clients.stability().deadline(Math.max(changedAt, registeredAt), timeout + TAKEOVER)) {
             violated(works ? "is still unhealthy" : "is still registered");
         }
     }

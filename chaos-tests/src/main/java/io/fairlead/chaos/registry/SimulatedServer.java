@@ -30,11 +30,12 @@ import io.fairlead.server.replica.ReplicaEnvironment;
 import io.fairlead.server.replica.SlowCalls;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.service.healthcheck.ProbeResult;
 import io.fairlead.server.service.healthcheck.RegistryServices;
+import io.fairlead.server.service.healthcheck.TaskStatistics;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.SelfPreservation;
-import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,7 +107,8 @@ final class SimulatedServer {
                 MIN_TTL_SECONDS,
                 rules,
                 selfPreservation,
-                (instance, check) -> probe(instance));
+                (instance, check) -> probe(instance),
+                TaskStatistics.ofProbes());
         addRoutes(services.registry(), services.worker(), tokens, clock);
     }
 
@@ -128,16 +130,12 @@ final class SimulatedServer {
         return worker;
     }
 
-    private CompletionStage<Void> probe(Instance instance) {
-        boolean succeeds = fleet.probe(instance.id(), replica.leaderTerm());
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        eventLoop.schedule(random.logUniform(Run.MILLIS, ProbedClient.TIMEOUT), () -> {
-            if (succeeds) {
-                result.complete(null);
-            } else {
-                result.completeExceptionally(new IOException("connection refused"));
-            }
-        });
+    private CompletionStage<ProbeResult> probe(Instance instance) {
+        boolean succeeds = fleet.probe(instance.id(), member.id() + "/" + member.life());
+        CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+        eventLoop.schedule(
+                random.logUniform(Run.MILLIS, ProbedClient.TIMEOUT),
+                () -> result.complete(succeeds ? ProbeResult.passing("connected") : ProbeResult.critical("refused")));
         return result;
     }
 

@@ -18,6 +18,7 @@ import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.healthcheck.InstanceProbe;
 import io.fairlead.server.service.healthcheck.ProbeAddressFilter;
 import io.fairlead.server.service.healthcheck.RegistryServices;
+import io.fairlead.server.service.healthcheck.TaskStatistics;
 import io.fairlead.server.tls.TlsPort;
 import java.time.Clock;
 import java.util.Optional;
@@ -40,6 +41,7 @@ final class AdapterWiring {
             Rpcs rpcs,
             Authenticator authenticator,
             AdapterHost host,
+            TaskStatistics probeStatistics,
             StartupResources startup) {
         ServerConfig config = consensus.config();
         Replica replica = storeServices.replica();
@@ -68,7 +70,9 @@ final class AdapterWiring {
                 config.minTtlSeconds(),
                 config.registry(),
                 storeServices.selfPreservation(),
-                InstanceProbe.network(ProbeAddressFilter.allowing(config.rules().checkedNetworks())));
+                InstanceProbe.network(
+                        ProbeAddressFilter.allowing(config.rules().checkedNetworks()), consensus.members()::list),
+                probeStatistics);
         startup.addBackgroundTask(registryServices::close);
         ConfigCenter configCenter = new ConfigCenter(replica, config.rules().compactsAtQuota());
         WebRoutes routes = new WebRoutes();

@@ -21,6 +21,7 @@ import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.rpc.Tracer;
+import io.fairlead.server.service.healthcheck.TaskStatistics;
 import io.fairlead.server.transport.Admission;
 import io.fairlead.server.transport.BrowserPolicy;
 import io.fairlead.server.transport.ClientMemory;
@@ -71,9 +72,11 @@ public record ClientEndpoints(
         consensus.store().onAlarms(alarms -> health.setHasAlarm(!alarms.isEmpty()));
         CompletableFuture<Long> firstLeader = trackLeader(consensus.group(), health);
         ReflectionService.addTo(rpcs);
-        WebRoutes routes =
-                AdapterWiring.start(consensus, storeServices, tls.peers(), rpcs, authenticator, adapterPorts, startup);
+        TaskStatistics probes = TaskStatistics.ofProbes();
+        WebRoutes routes = AdapterWiring.start(
+                consensus, storeServices, tls.peers(), rpcs, authenticator, adapterPorts, probes, startup);
         RegistryMetrics.register(registry, storeServices.selfPreservation());
+        RegistryMetrics.register(registry, probes);
 
         ClientMemory memory = ClientMemory.of(replica.memory());
         Admission admission = caller -> EtcdServices.needsToken(caller.call())

@@ -1,6 +1,7 @@
 package io.fairlead.server.transport;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.fairlead.server.service.registry.RegistryLimits;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.lang.management.ManagementFactory;
@@ -24,8 +25,8 @@ public final class ConnectionLimiter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimiter.class);
     private static final AttributeKey<Connection> KEY = AttributeKey.valueOf(Connection.class, "connection");
-    /** 512 files of the store, 256 health probes, the jars, the log, and the connections of other members. */
-    private static final int RESERVED_DESCRIPTORS = 1280;
+    /** 512 files of the store, the jars, the log, and the connections of other members. */
+    private static final int RESERVED_DESCRIPTORS = 1024;
 
     private static final int HEAP_BYTES_PER_CONNECTION = 32 << 10;
     /** The limit is not looked up for fewer connections, because loading the management classes slows down the start. */
@@ -69,7 +70,8 @@ public final class ConnectionLimiter {
     }
 
     static int limitFor(long descriptors, long byHeap) {
-        long byDescriptors = Math.max(descriptors - RESERVED_DESCRIPTORS, descriptors / 8 * 3);
+        long byDescriptors = Math.max(
+                descriptors - RESERVED_DESCRIPTORS - RegistryLimits.probeCapacity(descriptors), descriptors / 8 * 3);
         return (int) Math.min(Integer.MAX_VALUE, Math.min(byDescriptors, byHeap));
     }
 

@@ -47,7 +47,7 @@ public final class TransportLimits {
     static final Limit CONNECTIONS = GROUP.variable(
             "connections",
             "Number of client connections",
-            "The file descriptor limit minus 1,280 (at least 3/8 of it), or one per 32 KiB of heap, whichever is less",
+            "The file descriptor limit minus 1,024 and the concurrent health probes (at least 3/8 of it), or one per 32 KiB of heap, whichever is less",
             "A new connection replaces an idle one. If there is none, it is closed.");
     static final Limit UNREAD = GROUP.variable(
             "unread_connection_bytes",

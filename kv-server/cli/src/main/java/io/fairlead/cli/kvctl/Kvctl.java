@@ -30,6 +30,7 @@ import io.fairlead.cli.kvctl.command.MoveLeaderCommand;
 import io.fairlead.cli.kvctl.command.PutCommand;
 import io.fairlead.cli.kvctl.command.RoleCommands;
 import io.fairlead.cli.kvctl.command.RollbackCommand;
+import io.fairlead.cli.kvctl.command.ServiceCommands;
 import io.fairlead.cli.kvctl.command.SnapshotCommands;
 import io.fairlead.cli.kvctl.command.TokenCommands;
 import io.fairlead.cli.kvctl.command.TopCommand;
@@ -98,6 +99,7 @@ public final class Kvctl {
             "defrag",
             "make-mirror",
             "check",
+            "service",
             "downgrade",
             "auth",
             "user",
@@ -145,6 +147,7 @@ public final class Kvctl {
             case "auth" -> new AuthCommands(session);
             case "user" -> new UserCommands(session);
             case "role" -> new RoleCommands(session);
+            case "service" -> new ServiceCommands(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);
             case "lock" -> new LockCommand(session, extractProgramArguments());

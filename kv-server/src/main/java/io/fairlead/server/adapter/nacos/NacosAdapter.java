@@ -54,6 +54,7 @@ public final class NacosAdapter {
                 new ZipImporter(documents, new ReleaseService(replica, catalog.registry(), documents.center()), access);
         imports.addTo(routes);
         new NacosInstanceRoutes(catalog.registry(), catalog, pushes, access).addTo(api);
+        new ClusterHealthCheckers(catalog).addTo(api);
         new NacosServiceRoutes(catalog, subscribers).addTo(api);
         new NacosConfigRoutes(replica, documents, imports).addTo(api);
         new LongPollHandler(replica, listeners).addTo(api);

@@ -94,11 +94,9 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     private CompletionStage<String> register(NacosHttpRequest request) {
         return parseIfWritable(request, parseAddress(request).key())
-                .thenCompose(instance -> registry.register(
-                        request.caller(),
-                        request.param("ephemeral").equalsIgnoreCase("false")
-                                ? instance
-                                : NacosInstanceMapper.withHeartbeatTtl(instance)))
+                .thenCompose(instance -> request.param("ephemeral").equalsIgnoreCase("false")
+                        ? new ClusterHealthCheckers(catalog).register(request.caller(), instance)
+                        : registry.register(request.caller(), NacosInstanceMapper.withHeartbeatTtl(instance)))
                 .thenApply(any -> "ok");
     }
 

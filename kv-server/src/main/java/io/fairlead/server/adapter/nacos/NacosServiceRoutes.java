@@ -11,7 +11,9 @@ import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Service;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -72,18 +74,20 @@ record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) 
                                     .put("protectThreshold", 0.0);
                             json.putObject("metadata");
                             json.putObject("selector").put("type", "none");
-                            List<String> clusters = instances.stream()
-                                    .map(one -> NacosInstanceMapper.cluster(one.instance()))
-                                    .distinct()
-                                    .toList();
+                            Map<String, Instance> byCluster = new LinkedHashMap<>();
+                            instances.forEach(one -> byCluster.merge(
+                                    NacosInstanceMapper.cluster(one.instance()),
+                                    one.instance(),
+                                    (a, b) -> a.check() == null ? b : a));
+                            List<Instance> clusters = List.copyOf(byCluster.values());
                             json.putPOJO("clusters", JsonRenderer.lazy(clusters, NacosServiceRoutes::clusterJson));
                             return json.setAll(declared);
                         })));
     }
 
-    private static ObjectNode clusterJson(String name) {
-        ObjectNode json = NacosHttpApi.object().put("name", name);
-        json.putObject("healthChecker").put("type", "NONE");
+    private static ObjectNode clusterJson(Instance member) {
+        ObjectNode json = NacosHttpApi.object().put("name", NacosInstanceMapper.cluster(member));
+        json.set("healthChecker", ClusterHealthCheckers.toJson(member));
         return json;
     }
 

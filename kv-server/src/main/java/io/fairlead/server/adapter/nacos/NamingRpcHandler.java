@@ -65,7 +65,7 @@ final class NamingRpcHandler {
             Instance instance = NacosInstanceMapper.fromJson(service(request), instanceJson);
             done = isDeregistration
                     ? registry.disconnect(request.caller(), instance.key(), "deregistered by its client", any -> true)
-                    : registry.register(request.caller(), instance);
+                    : new ClusterHealthCheckers(catalog).register(request.caller(), instance);
         } else {
             done = replace(connection, request, isDeregistration ? List.of() : List.of(instanceJson));
         }

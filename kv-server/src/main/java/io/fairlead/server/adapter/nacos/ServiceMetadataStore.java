@@ -32,6 +32,7 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.configcenter.DocumentScope;
+import io.fairlead.server.service.registry.HealthCheck;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
@@ -39,10 +40,12 @@ import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceMetadataStore {
     private static final String SERVICES = "@sys/nacos/services/";
+    private static final String CHECKERS = "@sys/nacos/checkers/";
     private static final String NAMESPACES = "@sys/nacos/namespaces/";
 
     private static final int BYTES_PER_SCAN = 256 << 10;
@@ -71,10 +75,20 @@ final class ServiceMetadataStore {
         return groupPrefix(service.namespace(), service.group()) + service.service();
     }
 
+    private static String checkerKey(ServiceKey service, String cluster) {
+        return Stream.of(service.namespace(), service.group(), service.service(), cluster)
+                .map(name -> URLEncoder.encode(name, UTF_8))
+                .collect(Collectors.joining("/", CHECKERS, ""));
+    }
+
     /** The key of a record, and the keys of the service or namespace that it describes. */
     record Entry(String key, List<KeyRange> described) {
         static Entry of(NacosServiceName service) {
             return new Entry(serviceKey(service.key()), List.of(service.range()));
+        }
+
+        static Entry ofChecker(NacosServiceName service, String cluster) {
+            return new Entry(checkerKey(service.key(), cluster), List.of(service.range()));
         }
 
         static Entry ofNamespace(String id) {
@@ -161,6 +175,21 @@ final class ServiceMetadataStore {
                 throw new IllegalArgumentException("not valid JSON", e);
             }
         });
+    }
+
+    /** The health check of a cluster's persistent instances. No permission is checked. */
+    CompletionStage<Optional<HealthCheck>> checker(ServiceKey service, String cluster) {
+        return replica.read(
+                Caller.SERVER,
+                Need.NOTHING,
+                Freshness.LINEARIZABLE,
+                Length.SHORT,
+                store -> StoreOps.read(store, StoreOps.key(checkerKey(service, cluster))).getKvsList().stream()
+                        .findFirst()
+                        .map(record -> MalformedRecords.parseOrSkip(
+                                "Nacos health checker",
+                                record,
+                                any -> Json.MAPPER.convertValue(parseScalars(any), HealthCheck.class))));
     }
 
     CompletionStage<Double> protectThreshold(ServiceKey service) {

@@ -59,6 +59,7 @@ final class RegistryJson {
         Instance instance = registered.instance();
         ObjectNode json = Json.MAPPER.valueToTree(instance);
         json.remove("extras");
+        json.path("checks").forEach(check -> ((ObjectNode) check).remove("timer"));
         json.put("effectiveStatus", instance.effectiveStatus().name());
         json.put("available", instance.isAvailable());
         json.put("revision", registered.revision());

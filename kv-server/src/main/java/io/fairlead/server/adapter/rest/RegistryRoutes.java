@@ -10,6 +10,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -53,6 +54,7 @@ public final class RegistryRoutes {
             "metadata",
             "ttlSeconds",
             "check",
+            "checks",
             "namespace",
             "group",
             "service",
@@ -96,6 +98,7 @@ public final class RegistryRoutes {
                 .add("GET", INSTANCE, this::instance)
                 .add("PUT", INSTANCE, this::register)
                 .add("POST", INSTANCE + "/heartbeat", this::renew)
+                .add("PUT", INSTANCE + "/checks/{check}/status", this::reportCheck)
                 .add(
                         "POST",
                         INSTANCE + "/drain",
@@ -255,8 +258,10 @@ public final class RegistryRoutes {
         if (!json.hasNonNull("ttlSeconds")) {
             json.put("ttlSeconds", DEFAULT_TTL_SECONDS);
         }
-        Instance instance =
-                validated(() -> InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8)));
+        JsonNode checks = json.remove("checks");
+        json.remove("registeredMillis"); // It would mark the checks as probed already.
+        Instance instance = validated(() -> CheckJson.withChecks(
+                InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8)), checks));
         return registry.register(request.caller(), instance)
                 .thenApply(registered -> RegistryJson.response(200, RegistryJson.of(registered)));
     }
@@ -279,6 +284,31 @@ public final class RegistryRoutes {
                     ? WebResponse.empty(204).toFuture()
                     : registry.reportConnections(request.caller(), key, connections.asLong())
                             .thenApply(written -> WebResponse.empty(204));
+        });
+    }
+
+    private CompletionStage<WebResponse> reportCheck(WebRequest request) {
+        InstanceKey key = keyOf(request);
+        String id = request.parameter("check");
+        return bodies.parseFor(key, request, json -> {
+            RegistryJson.rejectUnknownFields(json, List.of("status", "output"));
+            CheckStatus status =
+                    validated(() -> CheckStatus.of(json.path("status").asText("")));
+            return registry.reportCheck(
+                            request.caller(),
+                            key,
+                            id,
+                            status,
+                            json.path("output").asText(""))
+                    .thenApply(isKnown -> {
+                        if (!isKnown) {
+                            throw new WebException(
+                                    404,
+                                    "instance '" + key.id() + "' is not registered, or has no check '"
+                                            + RegistryJson.excerpt(id) + "' of the kind 'ttl' or 'none'");
+                        }
+                        return WebResponse.empty(204);
+                    });
         });
     }
 

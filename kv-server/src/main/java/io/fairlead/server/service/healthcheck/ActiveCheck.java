@@ -2,125 +2,248 @@ package io.fairlead.server.service.healthcheck;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
-import io.fairlead.server.common.Failures;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.CheckSecrets;
+import io.fairlead.server.service.registry.CheckSpec;
+import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.FencingToken;
-import io.fairlead.server.service.registry.HealthCheck;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes one instance during one term, and records changes of its health. The instance is deregistered only after this
- * leader has seen it fail for all of {@code leaveAfterSeconds}; time without probes does not count.
+ * Probes one check of an instance, and records the changes of its status. The instance is deregistered only after this
+ * member has seen the check fail for all of its time; time without probes does not count.
  *
  * <p><b>Threads:</b> the worker of its scheduler.
  */
-final class ActiveCheck implements LeaderTaskScheduler.Task {
-    /** The reason is stored in the instance, and can quote what the target has sent. */
+final class ActiveCheck implements TaskScheduler.Task {
     private static final int MAX_REASON_LENGTH = 200;
 
+    /** A member that takes checks over probes all of them within this time, or within their interval. */
+    private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
+
+    /** How often a failing check records a new cause at most. */
+    private static final long OUTPUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A write is repeated if another check of the instance has changed the record first. */
+    private static final int MAX_WRITES = 8;
+
     private final Context context;
-    private final int keyHash;
-    private final String host;
-    private final int port;
-    private final long registeredMillis;
-    private final HealthCheck check;
-    private int failures;
-    private @Nullable Long unhealthySinceNanos;
+    private final Subject subject;
+    private final long hash;
+    private final boolean hasResult;
+    private final ResultCounter counter = new ResultCounter();
+    private @Nullable Long criticalSinceNanos;
+    private @Nullable Long writtenNanos;
+    private boolean isSlow;
 
     /** What all checks share. */
-    record Context(Registry registry, InstanceProbe probe, Worker worker, LongSupplier nanoTime) {}
+    record Context(
+            Replica replica,
+            Registry registry,
+            ProberRoster roster,
+            InstanceProbe probe,
+            Worker worker,
+            TaskStatistics statistics) {}
 
-    private ActiveCheck(Context context, Instance target, HealthCheck check) {
+    /** It has one check, except below feature level 2, where the probes of an instance have one status. */
+    private record Subject(
+            ProberRoster.Share share, String host, long registeredMillis, List<String> ids, List<CheckSpec> specs) {
+        static Subject of(ProberRoster.Share share, Instance instance, List<Check> checks) {
+            return new Subject(
+                    share,
+                    instance.host(),
+                    instance.registeredMillis(),
+                    checks.stream().map(Check::id).toList(),
+                    checks.stream().map(Check::definition).toList());
+        }
+    }
+
+    private ActiveCheck(Context context, ProberRoster.Share share, Instance instance, List<Check> checks) {
         this.context = context;
-        this.keyHash = target.key().hashCode();
-        this.host = target.host();
-        this.port = target.primaryPort();
-        this.registeredMillis = target.registeredMillis();
-        this.check = check;
+        subject = Subject.of(share, instance, checks);
+        hash = ProberRoster.mix(31L * instance.key().hashCode() + subject.ids.hashCode());
+        hasResult = !checks.get(0).output().isEmpty();
     }
 
-    /** The check of an instance; null if it has none. */
-    static @Nullable ActiveCheck of(Context context, RegisteredInstance registered) {
-        HealthCheck check = registered.instance().check();
-        return check == null ? null : new ActiveCheck(context, registered.instance(), check);
+    /** The probes of an instance that this member has to run. */
+    static List<TaskScheduler.Task> of(Context context, RegisteredInstance registered) {
+        Instance instance = registered.instance();
+        List<Check> checks = instance.checks().stream()
+                .filter(check -> check.kind().isProbed())
+                .toList();
+        ProberRoster.Share share = checks.isEmpty() ? null : context.roster.shareWith(instance.key());
+        if (share == null) {
+            return List.of();
+        }
+        return (share.isOfLeader() ? Stream.of(checks) : checks.stream().map(List::of))
+                .<TaskScheduler.Task>map(together -> new ActiveCheck(context, share, instance, together))
+                .toList();
     }
 
-    /** Spreads the probes over their interval when this member becomes the leader. */
+    @Override
+    public Object subject() {
+        return subject;
+    }
+
     @Override
     public long firstDelayNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(Math.floorMod(keyHash, check.intervalSeconds() * 1000L));
+        return hasResult ? Math.floorMod(hash, Math.min(intervalNanos(), TAKEOVER_NANOS)) : 0;
     }
 
     @Override
-    public boolean appliesTo(RegisteredInstance registered) {
-        Instance now = registered.instance();
-        return check.equals(now.check())
-                && now.host().equals(host)
-                && now.primaryPort() == port
-                && now.registeredMillis() == registeredMillis;
+    public boolean isSlow() {
+        return isSlow;
+    }
+
+    private long intervalNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(subject.specs.stream()
+                .mapToLong(CheckSpec::intervalMillis)
+                .min()
+                .orElseThrow());
+    }
+
+    /** The subject's checks as they are in a record; empty if they have changed. */
+    private List<Check> checksIn(Instance instance) {
+        List<Check> checks = subject.ids.stream()
+                .flatMap(id -> Stream.ofNullable(instance.findCheck(id)))
+                .toList();
+        return Subject.of(subject.share, instance, checks).equals(subject) ? checks : List.of();
     }
 
     @Override
-    public CompletionStage<Long> run(RegisteredInstance registered, long term) {
-        long startedNanos = context.nanoTime.getAsLong();
-        CompletionStage<Void> probed = context.probe.probe(registered.instance(), check);
-        for (HealthCheck further : check.further()) {
-            probed = probed.thenAcceptBoth(context.probe.probe(registered.instance(), further), (one, other) -> {});
-        }
-        return probed.handleAsync(
-                        (none, failure) -> recordResult(registered, term, startedNanos, failure),
-                        context.worker::execute)
-                .thenCompose(written -> written)
-                .thenApplyAsync(any -> nextDelayNanos(startedNanos), context.worker::execute);
-    }
-
-    private CompletionStage<?> recordResult(
-            RegisteredInstance registered, long term, long startedNanos, @Nullable Throwable failure) {
+    public CompletionStage<Long> run(RegisteredInstance registered) {
         Instance instance = registered.instance();
-        failures = failure == null ? 0 : Math.min(failures, Integer.MAX_VALUE - 1) + 1;
-        boolean isHealthy = failure == null || (instance.healthy() && failures < check.failures());
-        if (isHealthy) {
-            unhealthySinceNanos = null;
-        } else if (unhealthySinceNanos == null) {
-            unhealthySinceNanos = context.nanoTime.getAsLong();
+        long startedNanos = context.replica.nanoTime();
+        return checksIn(instance).stream()
+                .map(check -> probe(instance, check))
+                .reduce((one, other) ->
+                        one.thenCombine(other, (a, b) -> b.status().compareTo(a.status()) > 0 ? b : a))
+                .orElseThrow()
+                .thenComposeAsync(result -> onResult(instance.key(), startedNanos, result), context.worker::execute)
+                .thenApplyAsync(any -> nextDelayNanos(), context.worker::execute);
+    }
+
+    /** Headers and bodies are read for each probe, so that they take no memory in between. */
+    private CompletionStage<ProbeResult> probe(Instance instance, Check check) {
+        if (!check.definition().confidential()) {
+            return context.probe.probe(instance, check.definition());
         }
-        FencingToken fencingToken = FencingToken.of(registered, term);
-        if (isHealthy != instance.healthy()) {
-            String description =
-                    failure == null ? "health check passed again" : "health check failed: " + reason(failure);
-            return context.registry.change(
-                    fencingToken,
-                    instance.key(),
-                    description,
-                    old -> old.toBuilder().healthy(isHealthy).build());
+        return context.replica
+                .read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Replica.Freshness.LOCAL,
+                        Replica.Length.SHORT,
+                        store -> CheckSecrets.read(store, instance.key()).complete(check))
+                .thenComposeAsync(spec -> context.probe.probe(instance, spec), context.worker::execute);
+    }
+
+    private CompletionStage<?> onResult(InstanceKey key, long startedNanos, ProbeResult result) {
+        long now = context.replica.nanoTime();
+        isSlow = now - startedNanos > SLOW_NANOS;
+        context.statistics.onResult(result.status());
+        RegisteredInstance registered = context.registry.peek(key);
+        List<Check> checks = registered == null ? List.of() : checksIn(registered.instance());
+        if (registered == null || checks.isEmpty()) {
+            return completedFuture(false);
+        }
+        Check check = checks.get(0);
+        CheckStatus decided = counter.count(check, result.status());
+        CheckStatus status = decided == null ? check.status() : decided;
+        if (status != CheckStatus.CRITICAL || result.status() != CheckStatus.CRITICAL) {
+            criticalSinceNanos = null;
+        } else if (criticalSinceNanos == null) {
+            criticalSinceNanos = now;
+        }
+        if (decided != null && isNews(check, decided, result, now)) {
+            writtenNanos = now;
+            return write(key, check, decided, result, MAX_WRITES);
         }
         // By the start of the probe: one that timed out while this process was paused must not be the last.
-        return nanosUntilEviction(startedNanos) <= 0
-                ? context.registry.evict(fencingToken, instance.key(), "health check failed for too long")
-                : completedFuture(true);
+        FencingToken token = nanosUntilEviction(startedNanos) > 0 || key.isNode()
+                ? null
+                : context.roster.tokenFor(subject.share, registered);
+        return token == null
+                ? completedFuture(false)
+                : context.registry.evict(token, key, "health check failed for too long");
+    }
+
+    private boolean isNews(Check check, CheckStatus status, ProbeResult result, long now) {
+        if (subject.share.isOfLeader()) {
+            return (status == CheckStatus.CRITICAL) != (check.status() == CheckStatus.CRITICAL);
+        }
+        return status != check.status()
+                || check.output().isEmpty()
+                || (status != CheckStatus.PASSING
+                        && !check.output().startsWith(result.summary())
+                        && (writtenNanos == null || now - writtenNanos > OUTPUT_NANOS));
+    }
+
+    private CompletionStage<Boolean> write(
+            InstanceKey key, Check before, CheckStatus status, ProbeResult result, int tries) {
+        RegisteredInstance registered = context.registry.peek(key);
+        FencingToken token =
+                registered == null || checksIn(registered.instance()).isEmpty()
+                        ? null
+                        : context.roster.tokenFor(subject.share, registered);
+        if (token == null || tries == 0) {
+            return completedFuture(false);
+        }
+        String output = result.summary() + result.detail();
+        return context.registry
+                .change(
+                        token,
+                        key,
+                        reason(before, result),
+                        old -> old.withEachCheck(
+                                check -> subject.ids.contains(check.id()) ? check.withResult(status, output) : check))
+                .thenCompose(written -> written != null
+                        ? completedFuture(true)
+                        : context.registry
+                                .awaitRevision(context.replica.revision())
+                                .thenComposeAsync(
+                                        any -> write(key, before, status, result, tries - 1), context.worker::execute));
+    }
+
+    private static String reason(Check before, ProbeResult result) {
+        String summary = result.summary();
+        String cause = summary.length() > MAX_REASON_LENGTH ? summary.substring(0, MAX_REASON_LENGTH) + "..." : summary;
+        return switch (result.status()) {
+            case PASSING -> before.output().isEmpty() ? "health check passed" : "health check passed again";
+            case WARNING -> "health check warned: " + cause;
+            case CRITICAL -> "health check failed: " + cause;
+        };
     }
 
     private long nanosUntilEviction(long now) {
-        return unhealthySinceNanos == null || check.leaveAfterSeconds() <= 0
+        long millis = subject.specs.stream()
+                .mapToLong(CheckSpec::deregisterAfterMillis)
+                .max()
+                .orElseThrow();
+        return criticalSinceNanos == null || millis == 0
                 ? Long.MAX_VALUE
-                : TimeUnit.SECONDS.toNanos(check.leaveAfterSeconds()) - Math.max(0, now - unhealthySinceNanos);
+                : TimeUnit.MILLISECONDS.toNanos(millis) - Math.max(0, now - criticalSinceNanos);
     }
 
-    private long nextDelayNanos(long startedNanos) {
-        long now = context.nanoTime.getAsLong();
-        long interval = TimeUnit.SECONDS.toNanos(check.intervalSeconds()) - (now - startedNanos);
-        return Math.min(interval, nanosUntilEviction(now));
-    }
-
-    private static String reason(Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
-        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) + "..." : reason;
+    /** Each check has its own point in the interval, so that checks that were registered together spread out. */
+    private long nextDelayNanos() {
+        long now = context.replica.nanoTime();
+        long untilProbe = intervalNanos() - Math.floorMod(now - (hash >> 2), intervalNanos());
+        long untilEviction = nanosUntilEviction(now);
+        return untilEviction > 0 ? Math.min(untilProbe, untilEviction) : Math.min(untilProbe, SLOW_NANOS);
     }
 }

@@ -1,31 +1,50 @@
 package io.fairlead.server.service.healthcheck;
 
-import io.fairlead.server.service.registry.HealthCheck;
+import io.fairlead.kv.proto.Member;
+import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.RegistryLimits;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Probes instances: over the network in a server, or simulated. <b>Threads:</b> one; closed after that thread has stopped. */
 @FunctionalInterface
 public interface InstanceProbe extends AutoCloseable {
-    /** Probes once, within the check's timeout. Fails with the reason if the instance is unhealthy. */
-    CompletionStage<Void> probe(Instance instance, HealthCheck check);
+    /** Probes once, within the check's timeout. The stage fails only if this member could not try, which says nothing about the instance. */
+    CompletionStage<ProbeResult> probe(Instance instance, CheckSpec check);
+
+    /** How many probes may run at the same time. */
+    default int capacity() {
+        return RegistryLimits.MIN_PROBES;
+    }
 
     @Override
     default void close() {}
 
     /** Probes over the network, at the addresses that {@code filter} allows. */
-    static InstanceProbe network(ProbeAddressFilter filter) {
+    static InstanceProbe network(ProbeAddressFilter filter, Supplier<List<Member>> members) {
         return new InstanceProbe() {
-            /** Created at the first probe, since most clusters have no active checks. */
+            /** Created when it is first needed, since many clusters have no probed checks. */
             private @Nullable NetworkProbe network;
 
-            @Override
-            public CompletionStage<Void> probe(Instance instance, HealthCheck check) {
+            private NetworkProbe network() {
                 if (network == null) {
-                    network = new NetworkProbe();
+                    network = new NetworkProbe(filter, members, InetAddress::getAllByName);
                 }
-                return new FilteringProbe(network::resolve, filter, network).probe(instance, check);
+                return network;
+            }
+
+            @Override
+            public CompletionStage<ProbeResult> probe(Instance instance, CheckSpec check) {
+                return network().probe(instance, check);
+            }
+
+            @Override
+            public int capacity() {
+                return network().capacity();
             }
 
             @Override

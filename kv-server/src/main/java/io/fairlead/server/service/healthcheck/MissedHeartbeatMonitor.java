@@ -1,35 +1,62 @@
 package io.fairlead.server.service.healthcheck;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.fairlead.kv.auth.Need;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.CheckKind;
+import io.fairlead.server.service.registry.CheckLeases;
 import io.fairlead.server.service.registry.FencingToken;
 import io.fairlead.server.service.registry.HeartbeatTimeout;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
- * Marks an instance as unhealthy when its heartbeat timeout passes before its time to live does, as with Consul's TTL checks. It runs
- * when the timeout can have passed, not earlier.
+ * On the leader, records that the time of a TTL check or of an instance's heartbeat timeout has passed. It runs when the
+ * time can have passed, not earlier.
+ *
+ * @param checkId the TTL check; empty for the heartbeat timeout of an instance that has none
+ * @param lease measures the time since the last heartbeat
  */
-final class MissedHeartbeatMonitor implements LeaderTaskScheduler.Task {
-    private final Replica replica;
-    private final Registry registry;
-    private final HeartbeatTimeout timeout;
+record MissedHeartbeatMonitor(Replica replica, Registry registry, long term, String checkId, long lease, long millis)
+        implements TaskScheduler.Task {
 
-    private MissedHeartbeatMonitor(Replica replica, Registry registry, HeartbeatTimeout timeout) {
-        this.replica = replica;
-        this.registry = registry;
-        this.timeout = timeout;
+    /** The monitors for the times of an instance that have not passed yet. */
+    static Stream<MissedHeartbeatMonitor> of(
+            Replica replica, Registry registry, long term, RegisteredInstance registered) {
+        List<Check> checks = registered.instance().checks();
+        HeartbeatTimeout timeout = registered.instance().silence();
+        Stream<MissedHeartbeatMonitor> ofChecks = checks.stream()
+                .filter(check -> check.kind() == CheckKind.TTL && !check.expired())
+                .map(check -> new MissedHeartbeatMonitor(
+                        replica,
+                        registry,
+                        term,
+                        check.id(),
+                        CheckLeases.leaseOf(registered, check),
+                        check.definition().ttlMillis()));
+        if (timeout == null
+                || timeout.isOver()
+                || registered.lease() == 0
+                || checks.stream().anyMatch(Check::usesInstanceLease)) {
+            return ofChecks;
+        }
+        long millis = Math.min(timeout.afterSeconds(), Integer.MAX_VALUE) * 1000;
+        return Stream.concat(
+                ofChecks,
+                Stream.of(new MissedHeartbeatMonitor(replica, registry, term, "", registered.lease(), millis)));
     }
 
-    /** The monitor of an instance; null if it has no heartbeat timeout, or is marked already. */
-    static @Nullable MissedHeartbeatMonitor of(Replica replica, Registry registry, RegisteredInstance registered) {
-        HeartbeatTimeout timeout = registered.instance().silence();
-        return timeout == null || timeout.isOver() || registered.lease() == 0
-                ? null
-                : new MissedHeartbeatMonitor(replica, registry, timeout);
+    @Override
+    public Object subject() {
+        return this;
     }
 
     @Override
@@ -38,21 +65,35 @@ final class MissedHeartbeatMonitor implements LeaderTaskScheduler.Task {
     }
 
     @Override
-    public boolean appliesTo(RegisteredInstance registered) {
-        return timeout.equals(registered.instance().silence()) && registered.lease() != 0;
+    public CompletionStage<Long> run(RegisteredInstance registered) {
+        AtomicBoolean isTried = new AtomicBoolean();
+        return replica.ifLeaseIdle(lease, millis, () -> {
+                    isTried.set(true);
+                    return expire(registered);
+                })
+                .thenCompose(left -> left > 0 || isTried.get() || lease == registered.lease()
+                        ? completedFuture(TimeUnit.MILLISECONDS.toNanos(left))
+                        : expireIfLeaseIsGone(registered));
     }
 
-    @Override
-    public CompletionStage<Long> run(RegisteredInstance registered, long term) {
-        long seconds = Math.min(timeout.afterSeconds(), Integer.MAX_VALUE);
-        return replica.ifLeaseIdle(
-                        registered.lease(),
-                        seconds * 1000,
-                        () -> registry.change(
-                                FencingToken.of(registered, term),
-                                registered.instance().key(),
-                                "no heartbeat for " + seconds + " s",
-                                old -> old.withTimedOut(true)))
-                .thenApply(TimeUnit.MILLISECONDS::toNanos);
+    /** A check's own lease can end without its record, for example while no leader has the registry in memory. */
+    private CompletionStage<Long> expireIfLeaseIsGone(RegisteredInstance registered) {
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Replica.Freshness.LOCAL,
+                        Replica.Length.SHORT,
+                        store -> store.lease(lease).isEmpty())
+                .thenCompose(isGone -> isGone ? expire(registered).thenApply(any -> 0L) : completedFuture(0L));
+    }
+
+    private CompletionStage<?> expire(RegisteredInstance registered) {
+        return registry.change(
+                FencingToken.of(registered, term),
+                registered.instance().key(),
+                "no heartbeat for " + (millis + 999) / 1000 + " s",
+                old -> checkId.isEmpty()
+                        ? old.withTimedOut(true)
+                        : old.withEachCheck(check -> check.id().equals(checkId) ? check.asExpired() : check));
     }
 }

@@ -1,143 +1,208 @@
 package io.fairlead.server.service.healthcheck;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.fairlead.server.api.proto.health.HealthCheckRequest;
-import io.fairlead.server.api.proto.health.HealthCheckResponse;
-import io.fairlead.server.api.proto.health.HealthCheckResponse.ServingStatus;
-import io.fairlead.server.service.registry.HealthCheck;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.fairlead.kv.proto.Member;
+import io.fairlead.server.common.Failures;
+import io.fairlead.server.service.registry.CheckKind;
+import io.fairlead.server.service.registry.CheckSpec;
+import io.fairlead.server.service.registry.CheckTarget;
+import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.RegistryLimits;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.NetClient;
-import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.SocketAddress;
-import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
-import io.vertx.grpc.client.GrpcClientRequest;
-import io.vertx.grpc.client.GrpcClientResponse;
-import io.vertx.grpc.common.GrpcStatus;
-import io.vertx.grpc.common.ServiceName;
+import io.fairlead.server.service.registry.ServiceKey;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Probes over the network: a TCP port must accept a connection, an HTTP path must return a status from 200 to 299, or
- * the gRPC health service must report {@code SERVING}. Redirects are not followed, because they could lead to any
- * address.
+ * Probes over the network. A host name is resolved once for each connection, and the address that the filter has
+ * allowed is the one that is connected to, which prevents DNS rebinding. Each probe has one connection at a time, and
+ * closes it by its deadline.
  *
- * <p><b>Threads:</b> any.
+ * <p><b>Threads:</b> one calls it; the connections run on its own event loops.
  */
-final class NetworkProbe implements AddressProbe, AutoCloseable {
-    private static final ServiceName HEALTH = ServiceName.create("grpc.health.v1.Health");
+final class NetworkProbe implements InstanceProbe {
+    private static final long MEMBERS_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_REDIRECTS = 10;
+    private static final int MAX_ADDRESSES = 4;
 
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    private final NetClient tcp = vertx.createNetClient();
-    private final HttpClient http = vertx.createHttpClient();
-    private final GrpcClient grpc =
-            GrpcClient.client(vertx, new GrpcClientOptions().setMaxMessageSize(RegistryLimits.PROBE_RESPONSE.max()));
+    private final ProbeAddressFilter filter;
+    private final Supplier<List<Member>> members;
+    private final HostResolver resolver;
+    private final ProbeConnector connector = new ProbeConnector();
+    private final int capacity = RegistryLimits.probeCapacity();
+    private @Nullable CompletableFuture<MemberAddresses> latestMembers;
+    private @Nullable CompletableFuture<MemberAddresses> knownMembers;
+    private long membersNanos;
 
-    /** Resolves a host name with the system resolver. */
-    CompletionStage<InetAddress> resolve(String host) {
-        return vertx.executeBlocking(() -> InetAddress.getByName(host)).toCompletionStage();
+    NetworkProbe(ProbeAddressFilter filter, Supplier<List<Member>> members, HostResolver.Lookup lookup) {
+        this.filter = filter;
+        this.members = members;
+        this.resolver = new HostResolver(lookup);
     }
 
     @Override
-    public CompletionStage<Void> probe(String host, InetSocketAddress address, HealthCheck check) {
-        SocketAddress target = SocketAddress.inetSocketAddress(address);
-        Future<Void> result = switch (check.kind()) {
-            case "tcp" -> tcp.connect(target).compose(NetSocket::close);
-            case "http" -> probeHttp(host, target, check.path(), check.timeoutSeconds());
-            default -> probeGrpc(target, check.path(), check.timeoutSeconds());
-        };
-        return result.timeout(check.timeoutSeconds(), TimeUnit.SECONDS).toCompletionStage();
+    public int capacity() {
+        return capacity;
     }
 
-    private Future<Void> probeHttp(String host, SocketAddress target, String path, int timeoutSeconds) {
-        RequestOptions options = new RequestOptions()
-                .setServer(target)
-                .setHost(host)
-                .setPort(target.port())
-                .setTimeout(1000L * timeoutSeconds)
-                .setMethod(HttpMethod.GET)
-                .setURI(path.startsWith("/") ? path : "/" + path);
-        return http.request(options)
-                .compose(request -> request.send().compose(response -> {
-                    int status = response.statusCode();
-                    // Do not read the body, which may be endless.
-                    return request.connection()
-                            .close()
-                            .transform(closed -> status >= 200 && status <= 299
-                                    ? Future.succeededFuture()
-                                    : Future.failedFuture("the instance returned status " + status));
-                }));
+    @Override
+    public CompletionStage<ProbeResult> probe(Instance instance, CheckSpec check) {
+        return memberAddresses().thenCompose(known -> new Attempt(instance, check, known).run());
     }
 
-    private Future<Void> probeGrpc(SocketAddress target, String service, int timeoutSeconds) {
-        Buffer requestBody = Buffer.buffer(
-                HealthCheckRequest.newBuilder().setService(service).build().toByteArray());
-        return grpc.request(target)
-                .compose(request -> sendGrpcCheck(request, requestBody)
-                        .timeout(timeoutSeconds, TimeUnit.SECONDS)
-                        // Otherwise the target could go on sending, or keep the stream open.
-                        .onFailure(failure -> request.connection().close()));
-    }
-
-    private static Future<Void> sendGrpcCheck(GrpcClientRequest<Buffer, Buffer> request, Buffer requestBody) {
-        request.serviceName(HEALTH).methodName("Check").end(requestBody);
-        return request.response()
-                .compose(response ->
-                        onlyMessage(response).compose(responseBody -> checkGrpcResponse(response, responseBody)));
-    }
-
-    /** Fails as soon as the target sends a message that is too large, or a second one. */
-    private static Future<Buffer> onlyMessage(GrpcClientResponse<Buffer, Buffer> response) {
-        Promise<Buffer> result = Promise.promise();
-        Promise<Buffer> first = Promise.promise();
-        response.invalidMessageHandler(invalid -> {
-            RegistryLimits.PROBE_RESPONSE.count();
-            result.tryFail("the response is invalid, or larger than " + RegistryLimits.PROBE_RESPONSE.maxText());
-        });
-        // The message is not decompressed: this client does not offer compression.
-        response.messageHandler(message -> {
-            if (!first.tryComplete(message.payload())) {
-                result.tryFail("the instance returned more than one response");
-            }
-        });
-        response.end().onComplete(ended -> {
-            if (ended.failed()) {
-                result.tryFail(ended.cause());
-            } else {
-                result.tryComplete(first.future().isComplete() ? first.future().result() : Buffer.buffer());
-            }
-        });
-        return result.future();
-    }
-
-    private static Future<Void> checkGrpcResponse(GrpcClientResponse<Buffer, Buffer> response, Buffer responseBody) {
-        if (response.status() != null && response.status() != GrpcStatus.OK) { // it may arrive after the message
-            return Future.failedFuture("the instance returned status " + response.status());
+    /** The previous addresses are used while they are resolved again. */
+    private CompletableFuture<MemberAddresses> memberAddresses() {
+        long now = System.nanoTime();
+        if (latestMembers == null || latestMembers.isCompletedExceptionally() || now - membersNanos > MEMBERS_NANOS) {
+            membersNanos = now;
+            latestMembers = MemberAddresses.of(members.get(), resolver);
         }
-        try {
-            ServingStatus status =
-                    HealthCheckResponse.parseFrom(responseBody.getBytes()).getStatus();
-            return status == ServingStatus.SERVING
-                    ? Future.succeededFuture()
-                    : Future.failedFuture("the instance returned status " + status);
-        } catch (InvalidProtocolBufferException e) {
-            return Future.failedFuture(e);
+        if (knownMembers == null || latestMembers.isDone()) {
+            knownMembers = latestMembers;
+        }
+        return knownMembers;
+    }
+
+    /** One probe, with its redirects. */
+    private final class Attempt {
+        private final Instance instance;
+        private final CheckSpec check;
+        private final MemberAddresses known;
+        private final long deadlineNanos;
+
+        Attempt(Instance instance, CheckSpec check, MemberAddresses known) {
+            this.instance = instance;
+            this.check = check;
+            this.known = known;
+            deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(check.timeoutMillis());
+        }
+
+        CompletionStage<ProbeResult> run() {
+            String what = switch (check.kind()) {
+                case HTTP -> "HTTP " + HttpProbe.Request.methodOf(check) + " " + check.target();
+                case GRPC -> "gRPC check " + check.target();
+                default -> "TCP connect " + check.target();
+            };
+            return completedFuture(check)
+                    .thenCompose(any -> send(CheckTarget.parse(check.kind(), check.target())))
+                    .handle((result, failure) -> {
+                        if (failure == null) {
+                            return new ProbeResult(result.status(), what + ": " + result.summary(), result.detail());
+                        }
+                        Throwable cause = Failures.unwrap(failure);
+                        if (cause instanceof ChannelException noSocket) {
+                            throw noSocket;
+                        }
+                        return ProbeResult.critical(what + ": " + ProbeConnector.describe(cause));
+                    });
+        }
+
+        private CompletionStage<ProbeResult> send(CheckTarget target) {
+            CompletionStage<List<InetAddress>> addresses =
+                    target.isLocalHost() ? resolveLocalHost(target) : resolve(target.host());
+            return addresses.thenCompose(found -> switch (check.kind()) {
+                case HTTP -> sendHttp(HttpProbe.Request.of(check, target), found, 0);
+                case GRPC ->
+                    connect(target, found, check.tls(), check.tlsServerName())
+                            .thenCompose(channel -> GrpcProbe.send(channel, target, check.tls(), deadlineNanos));
+                default ->
+                    connect(target, found, check.tls(), check.tlsServerName()).thenApply(channel -> {
+                        var unused = channel.close();
+                        return ProbeResult.passing("Success");
+                    });
+            });
+        }
+
+        private CompletionStage<List<InetAddress>> resolve(String host) {
+            return resolver.resolve(ServiceKey.of(instance.key()), host, deadlineNanos - System.nanoTime());
+        }
+
+        /**
+         * There is no agent on the client's host, so a loopback host stands for the address of that host. Behind a proxy
+         * that address is the proxy's, so the instance's own comes next.
+         */
+        private CompletionStage<List<InetAddress>> resolveLocalHost(CheckTarget target) {
+            if (check.localHost().isEmpty()) {
+                return resolve(instance.host());
+            }
+            return resolve(check.localHost()).thenCompose(client -> {
+                boolean isThisMachine =
+                        client.stream().anyMatch(one -> one.isLoopbackAddress() && filter.isListed(one));
+                if (isThisMachine) {
+                    return resolve(
+                            target.host().isEmpty() || target.host().equals("0.0.0.0") ? "127.0.0.1" : target.host());
+                }
+                return resolve(instance.host())
+                        .thenApply(own -> Stream.concat(client.stream(), own.stream())
+                                .distinct()
+                                .toList());
+            });
+        }
+
+        private CompletionStage<Channel> connect(
+                CheckTarget target, List<InetAddress> addresses, boolean usesTls, String serverName) {
+            List<InetSocketAddress> endpoints = addresses.stream()
+                    .map(one -> new InetSocketAddress(one, target.port()))
+                    .toList();
+            List<InetSocketAddress> allowed = endpoints.stream()
+                    .filter(one -> filter.rejectionReason(one, known).isEmpty())
+                    .limit(MAX_ADDRESSES)
+                    .toList();
+            if (allowed.isEmpty()) {
+                return CompletableFuture.failedFuture(new IOException(
+                        endpoints.isEmpty()
+                                ? "no address was found for the host"
+                                : filter.rejectionReason(endpoints.get(0), known)
+                                        .orElseThrow()));
+            }
+            CompletionStage<Channel> connected = connector.connect(allowed, deadlineNanos);
+            String name = serverName.isEmpty() ? target.host() : serverName;
+            return usesTls
+                    ? connected.thenCompose(channel -> connector.secure(
+                            channel, name, check.tlsSkipVerify(), check.kind() == CheckKind.GRPC, deadlineNanos))
+                    : connected;
+        }
+
+        private CompletionStage<ProbeResult> sendHttp(
+                HttpProbe.Request request, List<InetAddress> addresses, int redirects) {
+            CheckTarget target = request.target();
+            return connect(target, addresses, target.isHttps(), check.tlsServerName())
+                    .thenCompose(channel -> {
+                        // Otherwise any client could read pages that only the members can reach.
+                        boolean readsBody = channel.remoteAddress() instanceof InetSocketAddress remote
+                                && filter.isListed(remote.getAddress());
+                        return HttpProbe.send(channel, request, readsBody, deadlineNanos);
+                    })
+                    .thenCompose(response -> {
+                        HttpProbe.Request next = check.disableRedirects() ? null : request.redirectedBy(response);
+                        if (next == null) {
+                            return completedFuture(response.toResult());
+                        }
+                        if (redirects + 1 == MAX_REDIRECTS) {
+                            return completedFuture(
+                                    ProbeResult.critical("stopped after " + MAX_REDIRECTS + " redirects"));
+                        }
+                        String host = next.target().host();
+                        return host.equalsIgnoreCase(target.host())
+                                ? sendHttp(next, addresses, redirects + 1)
+                                : resolve(host).thenCompose(found -> sendHttp(next, found, redirects + 1));
+                    });
         }
     }
 
     @Override
     public void close() {
-        vertx.close();
+        resolver.close();
+        connector.close();
     }
 }

@@ -2,17 +2,22 @@ package io.fairlead.server.service.healthcheck;
 
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Restricts the addresses that health checks may probe, to prevent server-side request forgery. A client that may
  * register instances must not use the server to reach its loopback interface or link-local services such as cloud
- * metadata. Multicast addresses are also blocked.
+ * metadata, or the hosts of the members. Multicast addresses are also blocked.
  */
 public final class ProbeAddressFilter {
+    /** The metadata services of clouds that are not at a link-local address. */
+    private static final Set<String> METADATA = Set.of("100.100.100.200", "fd00:ec2::254");
+
     private final List<IpSubnetFilterRule> allowed;
 
     private ProbeAddressFilter(List<IpSubnetFilterRule> allowed) {
@@ -45,17 +50,37 @@ public final class ProbeAddressFilter {
         throw new IllegalArgumentException("'" + text + "' is not a CIDR range such as 127.0.0.0/8");
     }
 
-    /** The reason why an address must not be probed; empty if it is allowed. */
-    public Optional<String> rejectionReason(InetAddress address) {
-        String kind = address.isLoopbackAddress() || address.isAnyLocalAddress()
-                ? "a loopback or wildcard address"
-                : address.isLinkLocalAddress()
-                        ? "a link-local address"
-                        : address.isMulticastAddress() ? "a multicast address" : "";
-        if (kind.isEmpty() || allowed.stream().anyMatch(rule -> rule.matches(new InetSocketAddress(address, 0)))) {
+    /** Whether the operator has named the address's network. */
+    boolean isListed(InetAddress address) {
+        return allowed.stream().anyMatch(rule -> rule.matches(new InetSocketAddress(address, 0)));
+    }
+
+    /** The reason why an endpoint must not be probed; empty if it is allowed. */
+    Optional<String> rejectionReason(InetSocketAddress endpoint, MemberAddresses members) {
+        InetAddress address = endpoint.getAddress();
+        if (members.isPeerEndpoint(endpoint)) {
+            return Optional.of("health checks never probe the peer port of a member");
+        }
+        String kind = members.contains(endpoint) && blockedKind(address).isEmpty()
+                ? "an address of a member"
+                : blockedKind(address);
+        if (kind.isEmpty() || isListed(address)) {
             return Optional.empty();
         }
         return Optional.of(address.getHostAddress() + " is " + kind
                 + "; health checks probe it only if --registry-check-allow includes it");
+    }
+
+    private static String blockedKind(InetAddress address) {
+        if (address.isLoopbackAddress() || address.isAnyLocalAddress()) {
+            return "a loopback or wildcard address";
+        }
+        if (address.isLinkLocalAddress()) {
+            return "a link-local address";
+        }
+        if (address.isMulticastAddress()) {
+            return "a multicast address";
+        }
+        return METADATA.contains(NetUtil.toAddressString(address)) ? "the address of a metadata service" : "";
     }
 }

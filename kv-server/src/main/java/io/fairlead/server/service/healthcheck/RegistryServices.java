@@ -4,10 +4,12 @@ import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.RegistryRules;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
-import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.SelfPreservation;
 import java.time.Clock;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Starts the registry with its health checks and heartbeat monitoring. The server and the simulator both use this wiring. */
 public final class RegistryServices implements AutoCloseable {
@@ -25,6 +27,7 @@ public final class RegistryServices implements AutoCloseable {
      * @param minTtlSeconds shorter times to live are raised to this
      * @param selfPreservation the one that the replica's lease keeper consults
      * @param probe closed with this
+     * @param probeStatistics counts this member's probes
      */
     public RegistryServices(
             Replica replica,
@@ -33,28 +36,35 @@ public final class RegistryServices implements AutoCloseable {
             long minTtlSeconds,
             RegistryRules rules,
             SelfPreservation selfPreservation,
-            InstanceProbe probe) {
+            InstanceProbe probe,
+            TaskStatistics probeStatistics) {
         this.probe = probe;
         worker = workers.start("registry");
         checksWorker = workers.start("checks");
         registry = new Registry(replica, clock, worker, minTtlSeconds, rules, selfPreservation);
-        ActiveCheck.Context context = new ActiveCheck.Context(registry, probe, checksWorker, replica::nanoTime);
-        new LeaderTaskScheduler(
-                        replica,
-                        registry,
-                        checksWorker,
-                        RegistryLimits.PROBES.maxInt(),
-                        RegistryLimits.PROBES::count,
-                        one -> ActiveCheck.of(context, one))
-                .start();
-        new LeaderTaskScheduler(
-                        replica,
-                        registry,
-                        checksWorker,
-                        MAX_MONITORS,
-                        () -> {},
-                        one -> MissedHeartbeatMonitor.of(replica, registry, one))
-                .start();
+        new ProbeTasks(replica, registry, checksWorker, probe, probeStatistics).start();
+        TaskQueue monitors =
+                new TaskQueue(checksWorker, replica::nanoTime, () -> MAX_MONITORS, new TaskStatistics(() -> {}));
+        new TaskScheduler(registry, checksWorker, monitors, new LeaderTasks(replica, registry)).start();
+    }
+
+    /** The leader watches over the checks that clients report. */
+    private record LeaderTasks(Replica replica, Registry registry) implements TaskScheduler.Source {
+        @Override
+        public long epoch() {
+            return replica.leaderTerm();
+        }
+
+        @Override
+        public List<TaskScheduler.Task> tasksOf(RegisteredInstance registered) {
+            long term = replica.leaderTerm();
+            return term == 0
+                    ? List.of()
+                    : Stream.<TaskScheduler.Task>concat(
+                                    MissedHeartbeatMonitor.of(replica, registry, term, registered),
+                                    CriticalCheckMonitor.of(registry, term, registered.instance()))
+                            .toList();
+        }
     }
 
     /** The registry. */

@@ -1,6 +1,6 @@
 /**
- * Health checks of registered instances. The leader probes instances over TCP, HTTP or gRPC, detects missed heartbeats,
- * and stores the results in the instances' records.
+ * Health checks of registered instances. The members share the probes over TCP, HTTP or gRPC, and the leader detects
+ * missed heartbeats. The results are stored in the instances' records.
  */
 @NullMarked
 package io.fairlead.server.service.healthcheck;

@@ -47,7 +47,7 @@ final class HeapSizes {
             bytes += of(check);
         }
         for (Check one : instance.checks()) {
-            bytes += TASK_BYTES + of(one);
+            bytes += (one.kind().isProbed() ? 2 * TASK_BYTES : TASK_BYTES) + of(one);
         }
         NodeLink node = instance.node();
         if (node != null) {

@@ -304,6 +304,9 @@ final class InstanceWriter {
     /** The revision of the write; empty if it had no effect because the store or the term had changed. */
     private CompletionStage<Optional<Long>> execute(
             Caller caller, @Nullable FencingToken fencingToken, AtomicWriteRequest.Builder write) {
+        if (fencingToken != null && fencingToken.condition() != null) {
+            write.getTxnBuilder().addCompare(fencingToken.condition());
+        }
         return AtomicWrites.execute(
                         replica,
                         caller,

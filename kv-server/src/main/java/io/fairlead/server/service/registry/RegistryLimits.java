@@ -1,7 +1,9 @@
 package io.fairlead.server.service.registry;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.fairlead.server.limits.Limit;
 import io.fairlead.server.limits.LimitGroup;
+import java.lang.management.ManagementFactory;
 
 /** The limits of the service registry. */
 public final class RegistryLimits {
@@ -26,16 +28,22 @@ public final class RegistryLimits {
     static final Limit CHECK_REQUEST = GROUP.number(
             "registry_check_request_length", "Length of a check's target, headers and body", 65_536, "characters");
 
-    /** The health checks that the leader runs at the same time. */
-    public static final Limit PROBES = GROUP.number(
-            "registry_concurrent_probes", "Number of concurrent health probes", 256, "", "Further probes wait.");
+    /** The smallest value of {@link #PROBES}. */
+    public static final int MIN_PROBES = 256;
 
-    /** What a gRPC health probe reads from an instance. */
+    /** The probes that a member runs at the same time. */
+    public static final Limit PROBES = GROUP.variable(
+            "registry_concurrent_probes",
+            "Number of concurrent health probes of a member",
+            "1/16 of the file descriptor limit, or one per 256 KiB of heap, whichever is less; from 256 to 8,192. One service gets at most half",
+            "Further probes wait.");
+
+    /** What a health probe reads from an instance. */
     public static final Limit PROBE_RESPONSE = GROUP.bytes(
             "registry_probe_response_bytes",
-            "Size of the response to a gRPC health probe",
+            "Size of the response to a health probe",
             4 << 10,
-            "The probe fails.");
+            "A gRPC probe fails. An HTTP probe reads no further.");
 
     /** The {@code count} of a request to resolve a service. */
     public static final Limit RESOLVED_INSTANCES =
@@ -63,4 +71,18 @@ public final class RegistryLimits {
             "The rotations restart.");
 
     private RegistryLimits() {}
+
+    /** The value of {@link #PROBES} in this process. It loads the management classes, which takes some time. */
+    public static int probeCapacity() {
+        return probeCapacity(
+                ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                        ? unix.getMaxFileDescriptorCount()
+                        : Integer.MAX_VALUE);
+    }
+
+    /** The value of {@link #PROBES} for a limit of file descriptors. */
+    public static int probeCapacity(long descriptors) {
+        long affordable = Math.min(descriptors / 16, Runtime.getRuntime().maxMemory() / (256 << 10));
+        return (int) Math.max(MIN_PROBES, Math.min(affordable, 8_192));
+    }
 }

@@ -206,6 +206,8 @@ export default {
   'expired': '已过期',
   'follower': '跟随者',
   'full access': '全部权限',
+  'Health check': '健康检查',
+  'Output': '输出',
   'health check failing': '健康检查失败',
   'latest': '最新',
   'leader': '领导者',

@@ -107,14 +107,23 @@ function Watchers({ address }) {
       row=${(one, i) => html`<tr key=${`${one.address}/${i}`}><td>${one.address}</td><td>${one.user}</td><td>${one.member}</td></tr>`} /></details>`;
 }
 
+const CHECK_BADGES = { passing: 'good', warning: 'some', critical: 'bad' };
+
+function Checks({ checks }) {
+  return html`<${Table} headings=${[t('Health check'), t('Status'), t('Output')]} items=${checks}
+    row=${(check) => html`<tr key=${check.id}><td>${check.name || check.id} (${check.definition.kind})</td>
+      <td><${Badge} kind=${CHECK_BADGES[check.status]}>${check.status}<//></td><td>${check.output}</td></tr>`} />`;
+}
+
 function Instance({ one, ask }) {
   const [isOpen, setOpen] = useState(false);
   const isTakenOut = one.override && one.override !== 'UP';
+  const hasWarning = one.checks?.some((check) => check.status === 'warning');
   return html`
     <tr>
       <td><button class="fold" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>${one.id}</button></td>
       <td>${one.host}${one.port ? `:${one.port}` : ''}</td>
-      <td><${Badge} kind=${one.available ? 'good' : one.effectiveStatus === 'DRAINING' ? 'some' : 'bad'}>
+      <td><${Badge} kind=${one.available ? (hasWarning ? 'some' : 'good') : one.effectiveStatus === 'DRAINING' ? 'some' : 'bad'}>
         ${one.healthy ? one.effectiveStatus : t('health check failing')}<//></td>
       <td>${number(one.weight)}</td>
       <td>${one.change.why}, <${Ago} millis=${one.change.atMillis} /></td>
@@ -129,7 +138,8 @@ function Instance({ one, ask }) {
         <button class="danger" onClick=${() => ask(one, 'delete')}>${t('Deregister')}</button>
       </td>
     </tr>
-    ${isOpen && html`<tr class="details"><td colspan="6"><pre>${JSON.stringify(one, null, 2)}</pre></td></tr>`}`;
+    ${isOpen && html`<tr class="details"><td colspan="6">
+      ${one.checks && html`<${Checks} checks=${one.checks} />`}<pre>${JSON.stringify(one, null, 2)}</pre></td></tr>`}`;
 }
 
 /** What each change does is said before it is done. `request` is method, path behind the instance's, query and body. */

@@ -262,6 +262,34 @@ paths:
           description: The instance is not registered and must register again.
         default:
           $ref: '#/components/responses/Problem'
+  /registry/v1/services/{service}/instances/{id}/checks/{check}/status:
+    parameters:
+      - $ref: '#/components/parameters/serviceInPath'
+      - $ref: '#/components/parameters/idInPath'
+      - $ref: '#/components/parameters/checkInPath'
+    put:
+      tags: [Instance registration]
+      summary: Report the status of a check
+      description: >-
+        Sets the status of a check of the kind `ttl` or `none`, and restarts the time of a TTL check. A report
+        that repeats the previous one writes nothing.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        description: The status.
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CheckReport'
+      responses:
+        '204':
+          description: The status was recorded.
+        '404':
+          description: The instance is not registered, or has no such check.
+        default:
+          $ref: '#/components/responses/Problem'
   /registry/v1/services/{service}/instances/{id}/drain:
     parameters:
       - $ref: '#/components/parameters/serviceInPath'
@@ -1188,6 +1216,13 @@ components:
       description: The service name. It is not case-sensitive.
       schema:
         type: string
+    checkInPath:
+      name: check
+      in: path
+      required: true
+      description: The ID of a health check.
+      schema:
+        type: string
     idInPath:
       name: id
       in: path
@@ -1535,11 +1570,16 @@ components:
         check:
           allOf:
             - $ref: '#/components/schemas/Check'
-          description: An active health check.
+          description: The short form of a probe of the instance's own address. It is also listed in `checks`.
+        checks:
+          type: array
+          items:
+            $ref: '#/components/schemas/NamedCheck'
+          description: The health checks. The instance is not available while one of them is critical.
       required: [host]
     Check:
       type: object
-      description: An active health check, which the leader runs against the host of the instance.
+      description: An active health check, which a member runs against the host of the instance.
       properties:
         kind:
           type: string
@@ -1575,6 +1615,106 @@ components:
             and all must succeed.
           maxItems: 7
       required: [kind]
+    NamedCheck:
+      type: object
+      description: A health check with its latest result.
+      properties:
+        id:
+          type: string
+          description: 'The ID, which is unique within the instance.'
+        name:
+          type: string
+          description: 'A name for people.'
+        notes:
+          type: string
+          description: 'Free-form notes.'
+        definition:
+          allOf:
+            - $ref: '#/components/schemas/CheckDefinition'
+          description: Where the status comes from.
+        status:
+          type: string
+          enum: [passing, warning, critical]
+          description: 'The status. In a registration, the status until the first result. Default: `passing`.'
+        output:
+          type: string
+          description: 'What the last recorded result said.'
+        expired:
+          type: boolean
+          description: 'Whether a TTL check is critical because its time has passed.'
+      required: [id, definition]
+    CheckDefinition:
+      type: object
+      description: The definition of a health check.
+      properties:
+        kind:
+          type: string
+          enum: [http, tcp, grpc, ttl, none]
+          description: 'A probe, a status that must be reported again within `ttlMillis`, or one that lasts.'
+        target:
+          type: string
+          description: 'A URL for HTTP, `HOST:PORT` for TCP, `HOST:PORT[/SERVICE]` for gRPC.'
+        localHost:
+          type: string
+          description: 'The host that `localhost` in the target stands for. Default: the host of the instance.'
+        method:
+          type: string
+          description: 'The HTTP method. Default: `GET`.'
+        headers:
+          type: object
+          description: 'The HTTP headers, each with a list of values. They are never returned.'
+        body:
+          type: string
+          description: 'The HTTP request body. It is never returned.'
+        confidential:
+          type: boolean
+          description: 'Whether the check has headers or a body. A registration that has this instead of them keeps the stored ones.'
+        disableRedirects:
+          type: boolean
+          description: 'Whether a redirect is a failure, instead of being followed.'
+        tls:
+          type: boolean
+          description: 'Whether a TCP or gRPC probe uses TLS. For HTTP, the URL decides.'
+        tlsSkipVerify:
+          type: boolean
+          description: 'Whether any certificate is accepted.'
+        tlsServerName:
+          type: string
+          description: 'The name that is sent and verified. Default: the host of the target.'
+        intervalMillis:
+          type: integer
+          description: 'The time between probes, at least 1000. Default: 10000.'
+        timeoutMillis:
+          type: integer
+          description: 'The timeout of one probe. Default: 10000.'
+        ttlMillis:
+          type: integer
+          description: 'How long a reported status lasts.'
+        successesBeforePassing:
+          type: integer
+          description: 'The number of consecutive successes that change the status. Default: 1.'
+        failuresBeforeWarning:
+          type: integer
+          description: 'The number of consecutive failures that cause a warning. Default: no warning.'
+        failuresBeforeCritical:
+          type: integer
+          description: 'The number of consecutive failures that make the check critical. Default: 1.'
+        deregisterAfterMillis:
+          type: integer
+          description: 'How long the instance stays registered while the check is critical. Default: no limit.'
+      required: [kind]
+    CheckReport:
+      type: object
+      description: The status of a check, as its client reports it.
+      properties:
+        status:
+          type: string
+          enum: [passing, warning, critical]
+          description: 'The new status.'
+        output:
+          type: string
+          description: 'A description for people.'
+      required: [status]
     Instance:
       type: object
       description: >-
@@ -1609,7 +1749,7 @@ components:
             no overrides.
         healthy:
           type: boolean
-          description: The result of the active health check.
+          description: False if a health check is critical.
         effectiveStatus:
           allOf:
             - $ref: '#/components/schemas/Status'

@@ -1,6 +1,7 @@
 package io.fairlead.server.service.healthcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
@@ -58,7 +59,8 @@ class ActiveChecksTest {
             register(http, "unknown", member.port(), "\"kind\":\"grpc\",\"path\":\"nobody.Knows\"");
 
             assertThat(await(http, "http", false).get("change").get("why").asText())
-                    .isEqualTo("health check failed: the instance returned status 500");
+                    .startsWith("health check failed: HTTP GET")
+                    .endsWith("500 Internal Server Error");
             assertThat(await(http, "unknown", false).get("change").get("why").asText())
                     .contains("NOT_FOUND");
             status.set(204);

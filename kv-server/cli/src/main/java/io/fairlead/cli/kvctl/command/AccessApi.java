@@ -18,12 +18,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Calls the routes below {@code /auth/v1} and prints their results. All of them are safe to repeat after a failover. */
 final class AccessApi {
-    private static final String ROOT = "/auth/v1";
-
+    private final String root;
     private final CommandContext context;
     private final HttpApiClient http;
 
     AccessApi(CommandContext context) {
+        this(context, "/auth/v1");
+    }
+
+    /** For the routes below another path. */
+    AccessApi(CommandContext context, String root) {
+        this.root = root;
         // Checked before the request, because a new token cannot be printed a second time.
         if (!Set.of("simple", "table", "json", "fields").contains(context.options().form)) {
             throw new CommandException(
@@ -42,13 +47,13 @@ final class AccessApi {
     }
 
     JsonNode get(String path) {
-        return http.send("GET", ROOT + path, null);
+        return http.send("GET", root + path, null);
     }
 
     /** Makes a change. {@code remedy} says what to do if it is not known whether the change was applied. */
     JsonNode change(String method, String path, @Nullable JsonNode body, String remedy) {
         try {
-            return http.send(method, ROOT + path, body);
+            return http.send(method, root + path, body);
         } catch (CallException e) {
             if (!http.hasUnknownOutcome()) {
                 throw e;

@@ -1,0 +1,219 @@
+package io.fairlead.server.service.healthcheck;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.replica.AtomicWrites;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.service.registry.FencingToken;
+import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.Registry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides the probes among the members. A member that knows of a probed check keeps a key with a short lease, and each
+ * instance belongs to one of the members that have a key. When a member dies or is cut off its key expires, and only
+ * its share moves (rendezvous hashing). A result is committed only if the key of its member is unchanged.
+ *
+ * <p>Below feature level 2 the leader runs all probes, as the members of that level expect.
+ *
+ * <p><b>Threads:</b> its worker.
+ */
+final class ProberRoster {
+    static final String KEY_PREFIX = "@sys/registry/probers/";
+
+    private static final Pattern MEMBER_ID = Pattern.compile("[0-9a-f]{1,16}");
+    private static final long LEASE_SECONDS = 3;
+    private static final long RENEWAL_NANOS = 500_000_000;
+
+    private final Replica replica;
+    private final Registry registry;
+    private final Worker worker;
+    private final Runnable onChange;
+    private boolean isNeeded;
+    private boolean isRenewing;
+    private long lease;
+    private long validUntilNanos;
+    private List<Long> members = List.of();
+    private @Nullable Share share;
+    private long epoch = 1;
+
+    /**
+     * An unbroken period in which this member probes.
+     *
+     * @param term the term in which it is the leader and runs all probes; 0 if the members share them
+     * @param keyRevision the revision of its key; 0 if it runs all probes
+     * @param sinceEpoch tells periods with the same key apart
+     */
+    record Share(long term, long keyRevision, long sinceEpoch) {
+        boolean isOfLeader() {
+            return term != 0;
+        }
+    }
+
+    /** {@code onChange} runs when this member may have got a share. */
+    ProberRoster(Replica replica, Registry registry, Worker worker, Runnable onChange) {
+        this.replica = replica;
+        this.registry = registry;
+        this.worker = worker;
+        this.onChange = onChange;
+    }
+
+    /** Changes whenever the shares do. */
+    long epoch() {
+        return epoch;
+    }
+
+    /** This member's share, if it includes the instance. The first call makes the member apply for a share. */
+    @Nullable
+    Share shareWith(InstanceKey key) {
+        if (!isNeeded) {
+            isNeeded = true;
+            worker.execute(this::tick);
+        }
+        return share != null && (share.isOfLeader() || ownerOf(key, members) == replica.memberId()) ? share : null;
+    }
+
+    /**
+     * The token for a result about {@code observed}; null if the share has ended or lost the instance. The roster is read
+     * after the record, so a record that a later owner has written is never replaced.
+     */
+    @Nullable
+    FencingToken tokenFor(Share expected, RegisteredInstance observed) {
+        read();
+        if (!expected.equals(shareWith(observed.instance().key()))) {
+            return null;
+        }
+        return expected.isOfLeader()
+                ? FencingToken.of(observed, expected.term)
+                : new FencingToken(
+                        replica.term(), observed.revision(), StoreOps.unchanged(ownKey(), expected.keyRevision));
+    }
+
+    static long ownerOf(InstanceKey key, List<Long> members) {
+        long owner = 0;
+        long best = Long.MIN_VALUE;
+        for (long member : members) {
+            long score = mix(mix(member) + key.hashCode());
+            if (score >= best) {
+                best = score;
+                owner = member;
+            }
+        }
+        return owner;
+    }
+
+    /** Spreads similar numbers over all values. */
+    static long mix(long value) {
+        return new SplittableRandom(value).nextLong();
+    }
+
+    private String ownKey() {
+        return KEY_PREFIX + Long.toHexString(replica.memberId());
+    }
+
+    private boolean isShared() {
+        return replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
+    }
+
+    private void tick() {
+        worker.schedule(RENEWAL_NANOS, this::tick);
+        read();
+        onChange.run();
+        // A member that lacks the instances must leave its share to the others.
+        if (isShared() && !isRenewing && replica.isWhole() && !registry.isDropped()) {
+            renew();
+        }
+    }
+
+    private void renew() {
+        isRenewing = true;
+        long startNanos = replica.nanoTime();
+        long renewed = lease;
+        CompletionStage<Long> held = renewed == 0
+                ? join()
+                : replica.renew(Caller.SERVER, renewed).thenApply(seconds -> seconds > 0 ? renewed : 0);
+        var unused = held.whenCompleteAsync(
+                (current, failure) -> {
+                    isRenewing = false;
+                    if (failure == null) {
+                        lease = current;
+                        validUntilNanos = startNanos + TimeUnit.SECONDS.toNanos(LEASE_SECONDS);
+                        read();
+                        onChange.run();
+                    }
+                },
+                worker::execute);
+    }
+
+    /** Writes this member's key, and returns its lease. A full store must still detect failed instances. */
+    private CompletionStage<Long> join() {
+        long granted = replica.randomId();
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
+        write.addGrantsBuilder().setID(granted).setTTL(LEASE_SECONDS);
+        write.getTxnBuilder().addSuccess(StoreOps.put(ownKey(), ByteString.EMPTY, granted));
+        return AtomicWrites.execute(replica, Caller.SERVER, write.build()).thenApply(any -> granted);
+    }
+
+    /** Brings the roster up to date with this member's store. */
+    private void read() {
+        if (!isShared()) {
+            update(List.of(), replica.leaderTerm(), 0);
+            return;
+        }
+        // A short local read completes at once.
+        List<KeyValue> keys = replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Replica.Freshness.LOCAL,
+                        Replica.Length.SHORT,
+                        store -> StoreOps.read(
+                                        store, StoreOps.prefix(KEY_PREFIX).setLimit(256))
+                                .getKvsList())
+                .exceptionally(unreadable -> List.of())
+                .toCompletableFuture()
+                .getNow(List.of());
+        List<Long> present = new ArrayList<>();
+        long ownRevision = 0;
+        for (KeyValue key : keys) {
+            String name = key.getKey().toStringUtf8();
+            // A key without a lease was not written by a member, and would keep its share for ever.
+            if (key.getLease() != 0
+                    && MEMBER_ID
+                            .matcher(name)
+                            .region(KEY_PREFIX.length(), name.length())
+                            .matches()) {
+                present.add(Long.parseUnsignedLong(name.substring(KEY_PREFIX.length()), 16));
+                ownRevision = key.getLease() == lease && name.equals(ownKey()) ? key.getModRevision() : ownRevision;
+            }
+        }
+        if (ownRevision == 0 && !isRenewing) {
+            lease = 0;
+        }
+        update(present, 0, replica.nanoTime() - validUntilNanos < 0 ? ownRevision : 0);
+    }
+
+    private void update(List<Long> present, long term, long keyRevision) {
+        boolean hasShare = term != 0 || keyRevision != 0;
+        boolean isSame = share == null ? !hasShare : share.term == term && share.keyRevision == keyRevision;
+        if (!isSame || !present.equals(members)) {
+            epoch++;
+            members = present;
+        }
+        if (!isSame) {
+            share = hasShare ? new Share(term, keyRevision, epoch) : null;
+        }
+    }
+}

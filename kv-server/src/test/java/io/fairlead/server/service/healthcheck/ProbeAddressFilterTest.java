@@ -1,0 +1,74 @@
+package io.fairlead.server.service.healthcheck;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The filter only compares addresses; nothing here opens a connection. */
+class ProbeAddressFilterTest {
+    private static final MemberAddresses MEMBERS = new MemberAddresses(
+            Set.of(address("192.0.2.1")), Set.of(2380), Set.of(new InetSocketAddress(address("192.0.2.9"), 443)));
+
+    private static InetAddress address(String literal) {
+        return requireNonNull(NetUtil.createInetAddressFromIpAddressString(literal));
+    }
+
+    private static Optional<String> rejection(String literal, int port, String... allowed) {
+        return ProbeAddressFilter.allowing(List.of(allowed))
+                .rejectionReason(new InetSocketAddress(address(literal), port), MEMBERS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "127.0.0.1",
+                "127.8.8.8",
+                "::1",
+                "::ffff:127.0.0.1",
+                "0.0.0.0",
+                "::",
+                "169.254.1.1",
+                "fe80::1",
+                "224.0.0.1",
+                "192.0.2.1",
+                "192.0.2.9"
+            })
+    void addresses_that_trust_the_members_are_blocked(String address) {
+        assertThat(rejection(address, 443).orElseThrow()).contains("--registry-check-allow");
+    }
+
+    @Test
+    void other_addresses_and_listed_networks_are_allowed() {
+        assertThat(rejection("10.1.2.3", 2380)).isEmpty();
+        assertThat(rejection("fd00::7", 80)).isEmpty();
+        assertThat(rejection("192.0.2.9", 80))
+                .as("another port of a load balancer")
+                .isEmpty();
+        assertThat(rejection("127.0.0.1", 80, "10.0.0.0/8", "127.0.0.0/8")).isEmpty();
+        assertThat(rejection("::1", 80, "127.0.0.0/8", "::1")).isEmpty();
+        assertThat(rejection("192.0.2.1", 80, "192.0.2.0/24")).isEmpty();
+    }
+
+    @Test
+    void a_peer_port_is_blocked_even_in_a_listed_network() {
+        assertThat(rejection("192.0.2.1", 2380, "192.0.2.0/24").orElseThrow()).contains("peer port");
+    }
+
+    @Test
+    void an_invalid_network_is_named() {
+        assertThatThrownBy(() -> ProbeAddressFilter.allowing(List.of("127.0.0.0/8", "localhost")))
+                .hasMessage("'localhost' is not a CIDR range such as 127.0.0.0/8");
+        assertThatThrownBy(() -> ProbeAddressFilter.allowing(List.of("10.0.0.0/99")))
+                .hasMessageContaining("10.0.0.0/99");
+    }
+}
