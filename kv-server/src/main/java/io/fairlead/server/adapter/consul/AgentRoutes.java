@@ -1,217 +1,200 @@
 package io.fairlead.server.adapter.consul;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.Instance;
-import io.fairlead.server.service.registry.InstanceBuilder;
+import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the agent and catalog endpoints that register and deregister services and update their checks. Any member
- * accepts any request: services are not owned by an agent.
+ * Serves the agent endpoints that change services, checks and maintenance mode. Each call belongs to the node of the
+ * host that makes it, whichever member it reaches.
  */
 final class AgentRoutes {
-
+    private final Replica replica;
     private final Registry registry;
-    private final ServiceIdIndex services;
+    private final CatalogWriter writer;
+    private final CallingHosts hosts;
 
-    AgentRoutes(Registry registry, ServiceIdIndex services) {
-        this.registry = registry;
-        this.services = services;
+    AgentRoutes(Replica replica, CatalogWriter writer, CallingHosts hosts) {
+        this.replica = replica;
+        this.registry = writer.registry();
+        this.writer = writer;
+        this.hosts = hosts;
     }
 
     void addTo(ConsulRouter routes) {
-        String agent = "/agent";
-        routes.addJson("PUT", agent + "/service/register", this::register)
-                .add("PUT", agent + "/service/deregister/{id*}", this::deregister)
-                .add("PUT", agent + "/service/maintenance/{id*}", this::setMaintenance)
-                .addJson("PUT", agent + "/check/register", this::addCheck)
-                .add("PUT", agent + "/check/deregister/{id*}", this::removeCheck)
-                .add("PUT", agent + "/check/pass/{id*}", request -> updateTtlCheck(request, "passing"))
-                .add("PUT", agent + "/check/warn/{id*}", request -> updateTtlCheck(request, "warning"))
-                .add("PUT", agent + "/check/fail/{id*}", request -> updateTtlCheck(request, "critical"))
-                .addJson("PUT", agent + "/check/update/{id*}", this::updateCheck)
-                .addJson("PUT", "/catalog/register", this::catalogRegister)
-                .addJson("PUT", "/catalog/deregister", this::catalogDeregister);
+        routes.addJson("PUT", "/agent/service/register", this::register)
+                .add("PUT", "/agent/service/deregister/{id*}", this::deregister)
+                .add("PUT", "/agent/service/maintenance/{id*}", this::setServiceMaintenance)
+                .add("PUT", "/agent/maintenance", this::setNodeMaintenance)
+                .addJson("PUT", "/agent/check/register", this::addCheck)
+                .add("PUT", "/agent/check/deregister/{id*}", this::removeCheck)
+                .add("PUT", "/agent/check/pass/{id*}", request -> report(request, CheckStatus.PASSING))
+                .add("PUT", "/agent/check/warn/{id*}", request -> report(request, CheckStatus.WARNING))
+                .add("PUT", "/agent/check/fail/{id*}", request -> report(request, CheckStatus.CRITICAL))
+                .addJson("PUT", "/agent/check/update/{id*}", this::updateCheck);
     }
+
+    /** Changes what the calling host has under a service ID, or its node if the ID is empty. */
+    private CompletionStage<WebResponse> write(
+            WebRequest request, String id, BiConsumer<CatalogChanges, NodeScope> change) {
+        return writer.write(
+                        request.caller(),
+                        id,
+                        Length.SHORT,
+                        changes -> change.accept(changes, hosts.of(request, changes.catalog())))
+                .thenApply(any -> ConsulResponses.OK);
+    }
+
+    private Optional<Instance> choose(WebRequest request, CatalogChanges changes, Stream<RegisteredInstance> found) {
+        return writer.choose(request.caller(), changes.edit().rights(), found);
+    }
+
+    // ------------------------------------------------------------------------------------------------ services
 
     private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
-        InstanceBuilder builder = parseService(body, hostOf(request.caller()), Map.of());
-        return registry.register(request.caller(), builder.build()).thenApply(any -> ConsulResponses.OK);
+        ServiceDefinition service = ServiceDefinition.ofAgent(body);
+        List<Check> checks = service.checks(body, localHost(request));
+        String replaces = request.query().get("replace-existing-checks");
+        boolean keepsChecks = replaces == null || !(replaces.isEmpty() || replaces.equals("true"));
+        return registry.authorizeWrite(request.caller(), InstanceKey.of(service.name(), service.id()))
+                .thenCompose(allowed -> write(
+                        request,
+                        service.id(),
+                        (changes, host) -> changes.putService(host, service, checks, keepsChecks)));
     }
 
-    /** Registers an external service through the catalog API. */
-    private CompletionStage<WebResponse> catalogRegister(WebRequest request, JsonBody body) {
-        JsonBody service = body.get("Service");
-        if (!service.isPresent()) {
-            throw new WebException(400, "registering a node without a service is not supported; add a Service");
-        }
-        InstanceBuilder builder = parseService(
-                service,
-                body.get("Address").text(),
-                Map.of(ConsulMetadata.NODE, body.get("Node").text()));
-        return registry.register(request.caller(), builder.build()).thenApply(any -> ConsulResponses.ofBoolean(true));
-    }
-
-    private CompletionStage<WebResponse> catalogDeregister(WebRequest request, JsonBody body) {
-        String id = body.get("ServiceID").text();
-        return services.find(request.caller(), id)
-                .thenCompose(found -> found == null
-                        ? ConsulResponses.ofBoolean(true).toFuture()
-                        : registry.deregister(request.caller(), found.instance().key(), "removed from the catalog")
-                                .thenApply(any -> ConsulResponses.ofBoolean(true)));
-    }
-
-    private static String hostOf(Caller caller) {
-        String address = caller.address();
-        int colon = address.lastIndexOf(':');
-        String host = colon < 0 ? address : address.substring(0, colon);
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-    }
-
-    private static InstanceBuilder parseService(JsonBody body, String defaultHost, Map<String, String> initialExtras) {
-        String name = body.get("Name").text().isEmpty()
-                ? body.get("Service").text()
-                : body.get("Name").text();
-        if (name.isEmpty()) {
-            throw new WebException(400, "Missing service name");
-        }
-        String id = body.get("ID").text().isEmpty() ? name : body.get("ID").text();
-        String host = body.get("Address").text();
-        if (host.equals("0.0.0.0") || host.equals("::") || host.equals("[::]")) {
-            throw new WebException(400, "Invalid service address");
-        }
-        Map<String, String> extras = new HashMap<>(initialExtras);
-        extras.put(ConsulMetadata.TAGS, ConsulMetadata.toJson(strings(body.get("Tags"))));
-        putIfNotEmpty(extras, ConsulMetadata.ADDRESSES, body.get("TaggedAddresses"));
-        if (body.get("EnableTagOverride").asBoolean()) {
-            extras.put(ConsulMetadata.TAG_OVERRIDE, "true");
-        }
-        JsonBody weights = body.get("Weights");
-        extras.put(
-                ConsulMetadata.WARNING_WEIGHT,
-                Integer.toString(weights.get("Warning").asInt(1)));
-        InstanceBuilder builder = new InstanceBuilder()
-                .service(name)
-                .id(id)
-                .host(host.isEmpty() ? defaultHost : host)
-                .port(body.get("Port").asInt(0))
-                .weight(weights.get("Passing").asInt(1))
-                .metadata(body.get("Meta").asStringMap());
-        return builder.extras(extras).checks(parseChecks(body, id, name, defaultHost));
-    }
-
-    private static List<String> strings(JsonBody list) {
-        return list.elements().stream().map(JsonBody::text).toList();
-    }
-
-    private static void putIfNotEmpty(Map<String, String> extras, String name, JsonBody body) {
-        if (!body.asObject().isEmpty()) {
-            extras.put(name, ConsulMetadata.toJson(body.asObject()));
-        }
-    }
-
-    private static List<Check> parseChecks(JsonBody body, String id, String name, String localHost) {
-        List<JsonBody> definitions = Stream.concat(Stream.of(body.get("Check")), body.get("Checks").elements().stream())
-                .filter(check -> !check.asObject().isEmpty())
-                .toList();
-        List<Check> checks = new ArrayList<>();
-        for (JsonBody one : definitions) {
-            int number = checks.size() + 1;
-            checks.add(CheckDefinition.parse(
-                    one,
-                    ServiceIdIndex.defaultCheckId(id, number, definitions.size()),
-                    "Service '" + name + "' check",
-                    localHost));
-        }
-        return checks;
+    /** Behind a proxy that hides the host, {@code localhost} can only mean the service's own address. */
+    private String localHost(WebRequest request) {
+        return hosts.addressOf(request).orElse("");
     }
 
     private CompletionStage<WebResponse> deregister(WebRequest request) {
-        return requireService(request)
-                .thenCompose(found ->
-                        registry.deregister(request.caller(), found.instance().key(), "deregistered by its client"))
-                .thenApply(any -> ConsulResponses.OK);
+        String id = request.parameter("id");
+        return write(
+                request,
+                id,
+                (changes, host) -> changes.edit()
+                        .remove(requireService(request, changes, host).key(), "deregistered by its client"));
     }
 
-    private CompletionStage<RegisteredInstance> requireService(WebRequest request) {
+    private Instance requireService(WebRequest request, CatalogChanges changes, NodeScope host) {
         String id = request.parameter("id");
-        return services.find(request.caller(), id).thenApply(found -> {
-            if (found == null) {
-                throw new WebException(
+        return choose(request, changes, host.withServiceId(changes.catalog(), id))
+                .orElseThrow(() -> new WebException(
                         404,
                         "Unknown service ID \"" + id
-                                + "\". Ensure that the service ID is passed, not the service name.");
+                                + "\". Ensure that the service ID is passed, not the service name."));
+    }
+
+    private CompletionStage<WebResponse> setServiceMaintenance(WebRequest request) {
+        if (request.parameter("id").isEmpty()) {
+            throw new WebException(400, "Missing service ID");
+        }
+        boolean isEnabled = isEnabled(request);
+        return write(request, request.parameter("id"), (changes, host) -> {
+            Instance instance = requireService(request, changes, host);
+            if (isEnabled) {
+                changes.startMaintenance(instance, reason(request, "service"));
+            } else {
+                changes.endMaintenance(instance);
             }
-            return found;
         });
     }
 
-    private CompletionStage<WebResponse> setMaintenance(WebRequest request) {
-        String enable =
-                request.query().find("enable").orElseThrow(() -> new WebException(400, "Missing value for enable"));
-        if (!enable.matches("true|false|1|0|t|f")) {
+    private CompletionStage<WebResponse> setNodeMaintenance(WebRequest request) {
+        boolean isEnabled = isEnabled(request);
+        return write(request, "", (changes, host) -> {
+            if (isEnabled) {
+                changes.startMaintenance(recordOf(changes, host), reason(request, "node"));
+            } else if (host.node().record() != null) {
+                changes.endMaintenance(recordOf(changes, host));
+            } else {
+                changes.edit().remove(InstanceKey.ofNode(host.node().name()), ""); // This only checks the permission.
+            }
+        });
+    }
+
+    private static Instance recordOf(CatalogChanges changes, NodeScope host) {
+        if (changes.hasNodes() && !host.linksInstances()) {
+            throw new WebException(
+                    400, "the calling host is unknown, because its proxy sends no X-Forwarded-For header");
+        }
+        return changes.recordOf(host.node());
+    }
+
+    private static boolean isEnabled(WebRequest request) {
+        String enable = request.query().get("enable");
+        if (enable == null) {
+            throw new WebException(400, "Missing value for enable");
+        }
+        if (!enable.matches("(?i)true|false|1|0|t|f")) {
             throw new WebException(400, "Invalid value for enable: \"" + enable + "\"");
         }
-        boolean isEnabled = enable.matches("true|1|t");
-        String reason = request.query()
+        return enable.matches("(?i)true|1|t");
+    }
+
+    private static String reason(WebRequest request, String subject) {
+        return request.query()
                 .find("reason")
-                .orElse(
-                        "Maintenance mode is enabled for this service, but no reason was provided. This is a default message.");
-        return requireService(request)
-                .thenCompose(found -> change(
-                        request.caller(),
-                        found,
-                        isEnabled ? "maintenance: " + reason : "maintenance mode disabled",
-                        old -> isEnabled
-                                ? withMaintenance(old, reason)
-                                : withExtra(old.undrained(), ConsulMetadata.MAINTENANCE, "")
-                                        .override(null)
-                                        .build()))
-                .thenApply(any -> ConsulResponses.OK);
-    }
-
-    /** Members at feature level 1 read the maintenance reason only from the instance's extras. */
-    private Instance withMaintenance(Instance instance, String reason) {
-        return withExtra(instance, ConsulMetadata.MAINTENANCE, registry.separatesOverrides() ? "" : reason)
-                .build()
-                .withOverrides(set -> set.withStatus(InstanceStatus.OUT_OF_SERVICE, reason));
-    }
-
-    private CompletionStage<@Nullable RegisteredInstance> change(
-            Caller caller, RegisteredInstance found, String why, UnaryOperator<Instance> change) {
-        return registry.change(caller, found.instance().key(), why, change);
-    }
-
-    private static InstanceBuilder withExtra(Instance instance, String name, String value) {
-        Map<String, String> extras = new HashMap<>(instance.extras());
-        if (value.isEmpty()) {
-            extras.remove(name);
-        } else {
-            extras.put(name, value);
-        }
-        return instance.toBuilder().extras(extras);
+                .orElse("Maintenance mode is enabled for this " + subject
+                        + ", but no reason was provided. This is a default message.");
     }
 
     // ------------------------------------------------------------------------------------------------ checks
 
-    private CompletionStage<WebResponse> updateTtlCheck(WebRequest request, String status) {
-        return updateTtlCheck(request, status, request.query().find("note").orElse(""));
+    private CompletionStage<WebResponse> addCheck(WebRequest request, JsonBody body) {
+        String service = body.get("ServiceID").text();
+        String name = body.get("Name").text();
+        if (name.isEmpty()) {
+            throw new WebException(400, "Missing check name");
+        }
+        Check check = CheckDefinition.parse(body, name, name, localHost(request));
+        return write(request, service, (changes, host) -> {
+            if (service.isEmpty()) {
+                changes.putCheck(host, recordOf(changes, host), CheckDefinition.forNode(check), "");
+                return;
+            }
+            Instance holder = choose(request, changes, host.withServiceId(changes.catalog(), service))
+                    .orElseThrow(() -> new WebException(404, "ServiceID \"" + service + "\" does not exist"));
+            changes.putCheck(host, holder, check, "");
+        });
+    }
+
+    private CompletionStage<WebResponse> removeCheck(WebRequest request) {
+        String id = request.parameter("id");
+        return write(
+                request,
+                id,
+                (changes, host) -> changes.removeCheck(
+                        choose(request, changes, host.withCheckId(changes.catalog(), id))
+                                .orElseThrow(() -> unknownCheck(id)),
+                        id));
+    }
+
+    private CompletionStage<WebResponse> report(WebRequest request, CheckStatus status) {
+        return report(request, status, request.query().find("note").orElse(""));
     }
 
     private CompletionStage<WebResponse> updateCheck(WebRequest request, JsonBody body) {
@@ -219,28 +202,15 @@ final class AgentRoutes {
         if (!status.matches("passing|warning|critical")) {
             throw new WebException(400, "Invalid check status: '" + status + "'");
         }
-        return updateTtlCheck(request, status, body.get("Output").text());
+        return report(request, CheckStatus.of(status), body.get("Output").text());
     }
 
-    private CompletionStage<WebResponse> updateTtlCheck(WebRequest request, String status, String note) {
+    private CompletionStage<WebResponse> report(WebRequest request, CheckStatus status, String output) {
         String id = request.parameter("id");
-        return requireCheck(id, services.findForHeartbeat(request.caller(), id))
-                .thenCompose(found -> {
-                    Instance instance = found.instance();
-                    Check check = instance.findCheck(id);
-                    if (check == null) {
-                        InstanceStatus reported = status.equals("critical") ? InstanceStatus.DOWN : InstanceStatus.UP;
-                        return registry.renew(
-                                request.caller(),
-                                instance.key(),
-                                "TTL check reported " + status,
-                                old -> old.toBuilder().status(reported).build());
-                    }
-                    if (check.kind() != CheckKind.TTL) {
-                        throw new WebException(500, "CheckID \"" + id + "\" does not have associated TTL");
-                    }
-                    return registry.reportCheck(request.caller(), instance.key(), id, CheckStatus.of(status), note);
-                })
+        Caller caller = request.caller();
+        return registry.currentSnapshot(caller, Catalog.INSTANCES, Freshness.LINEARIZABLE)
+                .thenCompose(
+                        now -> report(caller, holderOf(request, registry.catalog(now.snapshot())), id, status, output))
                 .thenApply(exists -> {
                     if (!exists) {
                         throw unknownCheck(id);
@@ -249,46 +219,48 @@ final class AgentRoutes {
                 });
     }
 
-    private static CompletionStage<RegisteredInstance> requireCheck(
-            String id, CompletionStage<@Nullable RegisteredInstance> lookup) {
-        return lookup.thenApply(found -> {
-            if (found == null) {
-                throw unknownCheck(id);
-            }
-            return found;
-        });
+    private Instance holderOf(WebRequest request, Catalog catalog) {
+        String id = request.parameter("id");
+        Rights rights = replica.rights(request.caller());
+        Instance holder = writer.choose(
+                        request.caller(), rights, hosts.of(request, catalog).withCheckId(catalog, id))
+                .orElseThrow(() -> unknownCheck(id));
+        // A client whose own instance has expired registers again only if its check is unknown.
+        if (!holder.key().isNode()
+                && NodeScope.mayWriteOnlySome(rights)
+                && !rights.mayWrite(holder.key().range())) {
+            var unused = registry.authorizeWrite(request.caller(), holder.key());
+            throw unknownCheck(id);
+        }
+        return holder;
+    }
+
+    private CompletionStage<Boolean> report(
+            Caller caller, Instance holder, String id, CheckStatus status, String output) {
+        InstanceKey key = holder.key();
+        Check check = CatalogChecks.stored(holder, id);
+        if (check == null
+                ? !id.equals(CatalogChecks.maintenanceId(holder))
+                : check.kind().isProbed() && holder.check() != null) {
+            // An instance of another protocol, or one of the last release without checks, takes this as a heartbeat.
+            InstanceStatus reported = status == CheckStatus.CRITICAL ? InstanceStatus.DOWN : InstanceStatus.UP;
+            return registry.renew(
+                    caller,
+                    key,
+                    "TTL check reported " + status.text(),
+                    old -> old.toBuilder().status(reported).build());
+        }
+        if (check == null || check.kind() != CheckKind.TTL) {
+            throw new WebException(500, "CheckID \"" + id + "\" does not have associated TTL");
+        }
+        return registry.reportCheck(caller, key, check.id(), status, output)
+                .thenCompose(exists -> key.isNode()
+                        ? registry.awaitInstancesOf(key.service()).thenApply(any -> exists)
+                        : completedFuture(exists));
     }
 
     private static WebException unknownCheck(String id) {
         return new WebException(
                 404, "Unknown check ID \"" + id + "\". Ensure that the check ID is passed, not the check name.");
-    }
-
-    private CompletionStage<WebResponse> addCheck(WebRequest request, JsonBody body) {
-        String service = body.get("ServiceID").text();
-        String name = body.get("Name").text();
-        if (name.isEmpty()) {
-            throw new WebException(400, "Missing check name");
-        }
-        if (service.isEmpty()) {
-            throw new WebException(400, "Invalid check: node checks are not supported; set ServiceID");
-        }
-        Check added = CheckDefinition.parse(body, name, name, hostOf(request.caller()));
-        return services.find(request.caller(), service)
-                .thenCompose(found -> {
-                    if (found == null) {
-                        throw new WebException(404, "ServiceID \"" + service + "\" does not exist");
-                    }
-                    return registry.putCheck(request.caller(), found.instance().key(), added);
-                })
-                .thenApply(any -> ConsulResponses.OK);
-    }
-
-    private CompletionStage<WebResponse> removeCheck(WebRequest request) {
-        String id = request.parameter("id");
-        return requireCheck(id, services.findByCheck(request.caller(), id))
-                .thenCompose(found ->
-                        registry.removeCheck(request.caller(), found.instance().key(), id))
-                .thenApply(any -> ConsulResponses.OK);
     }
 }

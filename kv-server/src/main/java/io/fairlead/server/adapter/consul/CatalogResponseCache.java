@@ -2,7 +2,6 @@ package io.fairlead.server.adapter.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebRequest;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any; nothing blocks.
  */
 final class CatalogResponseCache {
-    private static final Set<String> KEY_PARAMETERS = Set.of("tag", "passing", "filter", "format");
+    private static final Set<String> KEY_PARAMETERS = Set.of("tag", "passing", "filter", "format", "node-meta", "near");
     /** A rendering that reads more instances, or takes more slices, yields to smaller ones as costly work. */
     private static final int MAX_QUICK_INSTANCES = 2000;
 
@@ -86,17 +85,17 @@ final class CatalogResponseCache {
     /**
      * Returns the response to a request at a revision of the registry.
      *
-     * @param personal the caller's permissions if the document depends on them; no other user then gets this rendering
+     * @param audience what the document depends on apart from the request, such as the caller's permissions or host
      * @param scope the instances that the document reads
      */
     CompletionStage<WebResponse> get(
             WebRequest request,
             long revision,
-            @Nullable Rights personal,
+            String audience,
             Supplier<Stream<RegisteredInstance>> scope,
             Supplier<Document> document) {
         Query query = new Query(
-                personal == null ? "" : personal.revision() + " " + personal.user(),
+                acceptsText(request) + audience,
                 request.path(),
                 request.query().all().stream()
                         .filter(field -> KEY_PARAMETERS.contains(field.getKey()))
@@ -108,6 +107,11 @@ final class CatalogResponseCache {
                 : renderOnce(query, revision, () -> new Rendering(request, scope, document).whole());
         return shared.thenCompose(response -> response.map(WebResponse::toFuture)
                 .orElseGet(() -> new Rendering(request, scope, document).streamed()));
+    }
+
+    /** Whether the client prefers plain text, which a few routes offer. */
+    static boolean acceptsText(WebRequest request) {
+        return request.headers().find("Accept").orElse("").startsWith("text/plain");
     }
 
     private CompletionStage<Optional<WebResponse>> renderOnce(

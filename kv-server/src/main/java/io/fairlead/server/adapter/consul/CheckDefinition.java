@@ -1,8 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.WebException;
-import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.CheckSpec;
@@ -11,11 +9,17 @@ import io.fairlead.server.service.registry.CheckStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Converts between Consul's check definitions and the registry's. */
+/** Parses the checks that an agent would run. */
 final class CheckDefinition {
     private static final long MIN_DEREGISTER_MILLIS = 60_000;
     private static final List<String> STATUSES = List.of("", "passing", "warning", "critical");
+    private static final Set<String> FIELDS = UnsupportedInput.normalized(
+            "ID CheckID Name Notes ServiceID Status Token Namespace Partition TTL Interval Timeout HTTP Method Header Body"
+                    + " DisableRedirects TCP TCPUseTLS GRPC GRPCUseTLS TLSServerName TLSSkipVerify SuccessBeforePassing"
+                    + " FailuresBeforeWarning FailuresBeforeCritical DeregisterCriticalServiceAfter Shell");
 
     private CheckDefinition() {}
 
@@ -27,15 +31,15 @@ final class CheckDefinition {
      * @param localHost the address that {@code localhost} in the target stands for
      */
     static Check parse(JsonBody body, String defaultId, String defaultName, String localHost) {
+        UnsupportedInput.refuseOthers(body, FIELDS);
         String status = body.get("Status").text();
         if (!STATUSES.contains(status)) {
             throw new WebException(400, "Status for checks must 'passing', 'warning', 'critical'");
         }
         try {
             return Check.of(
-                    orDefault(
-                            body.get("CheckID").text(), orDefault(body.get("ID").text(), defaultId)),
-                    orDefault(body.get("Name").text(), defaultName),
+                    body.get("CheckID").textOr(body.get("ID").textOr(defaultId)),
+                    body.get("Name").textOr(defaultName),
                     body.get("Notes").text(),
                     definition(body, localHost),
                     status.isEmpty() ? CheckStatus.CRITICAL : CheckStatus.of(status));
@@ -88,30 +92,30 @@ final class CheckDefinition {
         return duration.seconds() == 0 ? 0 : Math.max(1, duration.duration().toMillis());
     }
 
-    private static String orDefault(String one, String other) {
-        return one.isEmpty() ? other : one;
-    }
-
     private static CheckKind kind(JsonBody body) {
-        for (CheckKind kind : List.of(CheckKind.HTTP, CheckKind.TCP, CheckKind.GRPC, CheckKind.TTL)) {
-            if (!body.get(kind.text()).text().isEmpty()) {
+        boolean hasTtl = millis(body.get("TTL")) > 0;
+        if (hasTtl && millis(body.get("Interval")) > 0) {
+            throw new IllegalArgumentException("Interval and TTL cannot both be specified");
+        }
+        for (CheckKind kind : List.of(CheckKind.HTTP, CheckKind.TCP, CheckKind.GRPC)) {
+            if (!hasTtl && !body.get(kind.text()).text().isEmpty()) {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("set one of TTL, HTTP, TCP or GRPC; script checks are not supported");
+        if (!hasTtl) {
+            throw new IllegalArgumentException("TTL must be > 0 for TTL checks");
+        }
+        if (Stream.of("HTTP", "TCP", "GRPC")
+                .anyMatch(field -> !body.get(field).text().isEmpty())) {
+            throw new IllegalArgumentException("Interval must be > 0 for Script, HTTP, or TCP checks");
+        }
+        return CheckKind.TTL;
     }
 
-    /** The {@code Definition} object of API responses, with durations in Go's format. */
-    static ObjectNode toJson(CheckSpec spec) {
-        ObjectNode json = Json.MAPPER.createObjectNode();
-        if (spec.kind().isProbed()) {
-            json.put(spec.kind().name(), spec.target());
-            json.put("Interval", spec.intervalMillis() / 1000 + "s");
-            json.put("Timeout", spec.timeoutMillis() / 1000 + "s");
-        }
-        if (spec.deregisterAfterMillis() > 0) {
-            json.put("DeregisterCriticalServiceAfter", spec.deregisterAfterMillis() / 1000 + "s");
-        }
-        return json;
+    /** A node is never deregistered because of a check. */
+    static Check forNode(Check check) {
+        CheckSpec definition =
+                check.definition().toBuilder().deregisterAfterMillis(0).build();
+        return Check.of(check.id(), check.name(), check.notes(), definition, check.status());
     }
 }

@@ -4,22 +4,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.CheckKind;
+import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.Instance;
-import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.Node;
+import io.fairlead.server.service.registry.NodeLink;
 import io.fairlead.server.service.registry.RegisteredInstance;
-import java.nio.charset.StandardCharsets;
+import io.netty.util.NetUtil;
 import java.util.List;
-import java.util.UUID;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Formats instances as Consul's JSON. Each host on which a service runs is presented as a node. */
-final class ConsulCatalogJson {
-    static final String DATACENTER = "dc1";
-    private static final String PASSING = "passing";
-    private static final String CRITICAL = "critical";
-
-    private ConsulCatalogJson() {}
-
+/** Formats nodes, services and checks as Consul's JSON. */
+record ConsulCatalogJson(String datacenter) {
     private static ObjectNode object() {
         return Json.MAPPER.createObjectNode();
     }
@@ -28,180 +27,139 @@ final class ConsulCatalogJson {
         return Json.MAPPER.createArrayNode();
     }
 
-    static String nodeName(Instance instance) {
-        return instance.extras().getOrDefault(ConsulMetadata.NODE, instance.host());
+    private static ObjectNode withIndexes(ObjectNode json, RegisteredInstance registered) {
+        return json.put("CreateIndex", registered.createRevision()).put("ModifyIndex", registered.revision());
     }
 
-    private static String nodeId(Instance instance) {
-        return UUID.nameUUIDFromBytes(nodeName(instance).getBytes(StandardCharsets.UTF_8))
-                .toString();
+    private static ObjectNode withIndexes(ObjectNode json, Node node) {
+        return node.record() != null
+                ? withIndexes(json, node.record())
+                : json.put("CreateIndex", node.revision()).put("ModifyIndex", node.revision());
     }
 
-    /** An entry of {@code /health/service}. */
-    static ObjectNode healthEntry(RegisteredInstance registered) {
+    private static JsonNode orNull(Map<String, String> entries) {
+        return entries.isEmpty() ? Json.MAPPER.nullNode() : Json.MAPPER.valueToTree(entries);
+    }
+
+    ObjectNode node(Node node) {
+        return withIndexes(nodeFields(node, "Meta"), node);
+    }
+
+    private ObjectNode nodeFields(Node node, String metadataField) {
         ObjectNode json = object();
-        json.set("Node", nodeJson(registered));
-        json.set("Service", service(registered));
-        json.set("Checks", checks(registered));
+        json.put("ID", node.id());
+        json.put("Node", node.name());
+        json.put("Address", node.address());
+        json.put("Datacenter", datacenter);
+        json.set("TaggedAddresses", orNull(node.taggedAddresses()));
+        json.set(metadataField, orNull(node.metadata()));
         return json;
     }
 
-    static ObjectNode nodeJson(RegisteredInstance registered) {
-        Instance instance = registered.instance();
+    /** An entry of {@code /health/service}. */
+    ObjectNode healthEntry(Node node, RegisteredInstance registered) {
         ObjectNode json = object();
-        json.put("ID", nodeId(instance));
-        json.put("Node", nodeName(instance));
-        json.put("Address", instance.host());
-        json.put("Datacenter", DATACENTER);
-        json.putObject("TaggedAddresses").put("lan", instance.host()).put("wan", instance.host());
-        json.putObject("Meta");
-        return withIndexes(json, registered);
-    }
-
-    private static ObjectNode withIndexes(ObjectNode json, RegisteredInstance registered) {
-        return json.put("CreateIndex", registered.revision()).put("ModifyIndex", registered.revision());
-    }
-
-    static ObjectNode service(RegisteredInstance registered) {
-        Instance instance = registered.instance();
-        ObjectNode json = object();
-        json.put("ID", instance.id());
-        json.put("Service", instance.service());
-        json.set("Tags", tags(registered));
-        json.put("Address", instance.host());
-        json.set("TaggedAddresses", ConsulMetadata.taggedAddresses(registered));
-        json.set("Meta", Json.MAPPER.valueToTree(instance.metadata()));
-        json.put("Port", instance.primaryPort());
-        json.set("Weights", weights(instance));
-        json.put("EnableTagOverride", instance.extras().containsKey(ConsulMetadata.TAG_OVERRIDE));
-        return withIndexes(json, registered);
-    }
-
-    private static JsonNode tags(RegisteredInstance registered) {
-        return Json.MAPPER.valueToTree(ConsulMetadata.tags(registered));
-    }
-
-    private static ObjectNode weights(Instance instance) {
-        String warning = instance.extras().getOrDefault(ConsulMetadata.WARNING_WEIGHT, "1");
-        return object().put("Passing", Math.round(instance.weight()))
-                .put("Warning", warning.matches("\\d{1,9}") ? Integer.parseInt(warning) : 1);
+        json.set("Node", node(node));
+        json.set("Service", service(registered));
+        json.set("Checks", checks(node, registered));
+        return json;
     }
 
     /** An entry of {@code /catalog/service}: node and service fields in one flat object. */
-    static ObjectNode catalogEntry(RegisteredInstance registered) {
-        Instance instance = registered.instance();
-        ObjectNode json = object();
-        json.put("ID", nodeId(instance));
-        json.put("Node", nodeName(instance));
-        json.put("Address", instance.host());
-        json.put("Datacenter", DATACENTER);
-        json.putObject("TaggedAddresses").put("lan", instance.host()).put("wan", instance.host());
-        json.putObject("NodeMeta");
-        json.put("ServiceID", instance.id());
-        json.put("ServiceName", instance.service());
-        json.put("ServiceAddress", instance.host());
-        json.put("ServicePort", instance.primaryPort());
-        json.set("ServiceTags", tags(registered));
-        json.set("ServiceMeta", Json.MAPPER.valueToTree(instance.metadata()));
-        json.set("ServiceWeights", weights(instance));
-        json.set("ServiceTaggedAddresses", ConsulMetadata.taggedAddresses(registered));
-        json.put("ServiceEnableTagOverride", instance.extras().containsKey(ConsulMetadata.TAG_OVERRIDE));
+    ObjectNode catalogEntry(Node node, RegisteredInstance registered) {
+        ObjectNode json = nodeFields(node, "NodeMeta").put("ServiceKind", "");
+        service(registered).properties().forEach(field -> {
+            String name = field.getKey();
+            json.set(
+                    name.endsWith("Index") ? name : name.equals("Service") ? "ServiceName" : "Service" + name,
+                    field.getValue());
+        });
+        return json;
+    }
+
+    /** A service as the catalog has it. */
+    static ObjectNode service(RegisteredInstance registered) {
+        ObjectNode json = agentService(registered);
+        ObjectNode proxy = json.putObject("Proxy");
+        proxy.putObject("MeshGateway");
+        proxy.putObject("Expose");
+        json.putObject("Connect");
         return withIndexes(json, registered);
     }
 
-    // ------------------------------------------------------------------------------------------------ checks
-
-    /** The checks of an instance and its node, from which clients derive its health. */
-    static ArrayNode checks(RegisteredInstance registered) {
+    /** A service as its agent has it. */
+    static ObjectNode agentService(RegisteredInstance registered) {
         Instance instance = registered.instance();
+        NodeLink link = instance.node();
+        String address = link != null && link.inheritsAddress() ? "" : instance.host();
+        ObjectNode json = object();
+        json.put("ID", instance.serviceId());
+        json.put("Service", instance.service());
+        json.set("Tags", tags(registered));
+        json.put("Address", address);
+        ObjectNode tagged = ConsulMetadata.taggedAddresses(registered);
+        String family =
+                NetUtil.isValidIpV4Address(address) ? "_ipv4" : NetUtil.isValidIpV6Address(address) ? "_ipv6" : "";
+        if (link != null && link.byAgent() && !family.isEmpty()) {
+            for (String network : List.of("lan", "wan")) {
+                tagged.putIfAbsent(
+                        network + family, object().put("Address", address).put("Port", instance.primaryPort()));
+            }
+        }
+        if (!tagged.isEmpty()) {
+            json.set("TaggedAddresses", tagged);
+        }
+        json.set("Meta", Json.MAPPER.valueToTree(instance.metadata()));
+        json.put("Port", instance.primaryPort());
+        json.putObject("Weights")
+                .put("Passing", Math.round(instance.weight()))
+                .put("Warning", ConsulAttributes.warningWeight(instance));
+        return json.put("EnableTagOverride", instance.extras().containsKey(ConsulMetadata.TAG_OVERRIDE));
+    }
+
+    private static JsonNode tags(RegisteredInstance registered) {
+        return Json.MAPPER.valueToTree(ConsulAttributes.tags(registered));
+    }
+
+    /** The checks of an instance's node and its own, from which clients derive its health. */
+    static ArrayNode checks(Node node, RegisteredInstance registered) {
         ArrayNode checks = array();
+        CatalogChecks.of(node).forEach(check -> checks.add(check(node, null, check)));
         JsonNode tags = tags(registered);
-        checks.add(check(
-                registered, tags, "serfHealth", "Serf Health Status", PASSING, "", "Agent alive and reachable", ""));
-        List<Check> definitions = instance.checks();
-        for (Check check : definitions) {
-            ObjectNode json = check(
-                    registered,
-                    tags,
-                    check.id(),
-                    check.name(),
-                    check.status().text(),
-                    check.notes(),
-                    check.output(),
-                    check.kind().text());
-            json.set("Definition", CheckDefinition.toJson(check.definition()));
-            checks.add(json);
-        }
-        boolean isDrained = instance.status() == InstanceStatus.DRAINING;
-        if (definitions.isEmpty()
-                && instance.override() == null
-                && !isDrained
-                && instance.effectiveStatus() != InstanceStatus.UP) {
-            String why = instance.change().why();
-            checks.add(check(
-                    registered,
-                    tags,
-                    ServiceIdIndex.defaultCheckId(instance.id(), 1, 1),
-                    "Service status",
-                    CRITICAL,
-                    "",
-                    why,
-                    "ttl"));
-        }
-        if (isDrained || (instance.override() != null && instance.override() != InstanceStatus.UP)) {
-            checks.add(check(
-                    registered,
-                    tags,
-                    "_service_maintenance:" + instance.id(),
-                    "Service Maintenance Mode",
-                    CRITICAL,
-                    instance.extras()
-                            .getOrDefault(
-                                    ConsulMetadata.MAINTENANCE,
-                                    instance.override() == null
-                                            ? "draining"
-                                            : instance.overridesOrNone().reason()),
-                    "",
-                    "maintenance"));
-        }
+        CatalogChecks.of(registered.instance()).forEach(check -> checks.add(check(node, registered, tags, check)));
         return checks;
     }
 
-    private static ObjectNode check(
-            RegisteredInstance registered,
-            JsonNode tags,
-            String id,
-            String name,
-            String status,
-            String notes,
-            String output,
-            String type) {
-        Instance instance = registered.instance();
-        boolean isNodeCheck = id.equals("serfHealth");
-        ObjectNode json = object();
-        json.put("Node", nodeName(instance));
-        json.put("CheckID", id);
-        json.put("Name", name);
-        json.put("Status", status);
-        json.put("Notes", notes);
-        json.put("Output", output);
-        json.put("ServiceID", isNodeCheck ? "" : instance.id());
-        json.put("ServiceName", isNodeCheck ? "" : instance.service());
-        json.set("ServiceTags", isNodeCheck ? array() : tags);
-        json.put("Type", type);
-        json.putObject("Definition"); // without it, Go's client crashes
-        return withIndexes(json, registered);
+    /** A check of an instance, or of the node if that is null. */
+    static ObjectNode check(Node node, @Nullable RegisteredInstance registered, Check check) {
+        return check(node, registered, registered == null ? array() : tags(registered), check);
     }
 
-    /** The worst status of an instance's checks. */
-    static String worstStatus(JsonNode checks) {
-        String worst = PASSING;
-        for (JsonNode check : checks) {
-            String status = check.path("Status").asText();
-            if (status.equals(CRITICAL) || worst.equals(PASSING)) {
-                worst = status;
-            }
+    private static ObjectNode check(Node node, @Nullable RegisteredInstance registered, JsonNode tags, Check check) {
+        ObjectNode json = object();
+        json.put("Node", node.name());
+        json.put("CheckID", check.id());
+        json.put("Name", check.name());
+        json.put("Status", check.status().text());
+        json.put("Notes", check.notes());
+        json.put("Output", check.output());
+        json.put("ServiceID", registered == null ? "" : registered.instance().serviceId());
+        json.put("ServiceName", registered == null ? "" : registered.instance().service());
+        json.set("ServiceTags", tags);
+        json.put(
+                "Type",
+                CatalogChecks.isMaintenance(check)
+                        ? "maintenance"
+                        : check.kind() == CheckKind.NONE ? "" : check.kind().text());
+        json.putObject("Definition"); // Without it, Go's client crashes.
+        RegisteredInstance holder = registered == null ? node.record() : registered;
+        if (holder != null && check.kind() == CheckKind.NONE) {
+            // A value of another type, which only another protocol can have written, would break clients.
+            ConsulMetadata.checkDescription(holder, check.id()).properties().stream()
+                    .filter(field -> field.getValue().getNodeType()
+                            == json.path(field.getKey()).getNodeType())
+                    .forEach(field -> json.set(field.getKey(), field.getValue()));
         }
-        return worst;
+        return registered == null ? withIndexes(json, node) : withIndexes(json, registered);
     }
 }

@@ -1,357 +1,143 @@
 package io.fairlead.server.adapter.consul;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.consul.CatalogQueries.Audience;
+import io.fairlead.server.adapter.consul.CatalogQueries.View;
 import io.fairlead.server.adapter.consul.CatalogResponseCache.Document;
 import io.fairlead.server.adapter.consul.JsonStream.Part;
-import io.fairlead.server.adapter.shared.WaitGuard.Scope;
 import io.fairlead.server.api.http.WebException;
-import io.fairlead.server.api.http.WebHandler;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
-import io.fairlead.server.replica.Replica;
-import io.fairlead.server.replica.Replica.Length;
-import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.registry.CatalogChecks;
+import io.fairlead.server.service.registry.CatalogRevisions;
+import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.CheckStatus;
+import io.fairlead.server.service.registry.ConsulAttributes;
+import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
-import io.fairlead.server.service.registry.Registry;
-import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the read endpoints for the catalog, health and agent services. All support blocking queries, and identical
- * queries share one cached response. Each caller gets only the instances that it may read.
+ * Serves the read endpoints for the catalog and health. Lists are ordered by node and ID, as in Consul.
  *
  * <p><b>Threads:</b> any.
  */
 final class ConsulCatalogRoutes {
-    private static final KeyRange ALL = ServiceIdIndex.ALL;
+    private static final String FILTER = "filter";
+    private static final String NODE_META = "node-meta";
+    private static final String TAG = "tag";
 
-    private final Replica replica;
+    private final CatalogQueries queries;
+    private final ConsulCatalogJson format;
 
-    private final Registry registry;
-    private final BlockingQueries blockingQueries;
-    private final CatalogResponseCache cache;
+    /** A check of an instance, or of the node if that is null. */
+    private record PlacedCheck(Node node, @Nullable RegisteredInstance instance, Check check) {}
 
-    ConsulCatalogRoutes(
-            Replica replica, Registry registry, BlockingQueries blockingQueries, CatalogResponseCache cache) {
-        this.replica = replica;
-        this.registry = registry;
-        this.blockingQueries = blockingQueries;
-        this.cache = cache;
+    ConsulCatalogRoutes(CatalogQueries queries, ConsulCatalogJson format) {
+        this.queries = queries;
+        this.format = format;
     }
 
     void addTo(ConsulRouter routes) {
-        routes.add("GET", "/catalog/services", catalogHandler(this::serviceNames), "filter")
+        Document datacenters =
+                Document.of(ConsulResponses.json(ConsulCatalogJson.array().add(format.datacenter())));
+        routes.add("GET", "/catalog/datacenters", queries.ofCatalog(Audience.ALL, any -> datacenters))
                 .add(
                         "GET",
-                        "/catalog/service/{name}",
-                        serviceHandler((request, found) -> list(request, found, ConsulCatalogJson::catalogEntry)),
-                        "filter",
-                        "tag")
-                .add("GET", "/catalog/nodes", catalogHandler(this::nodes), "filter")
-                .add("GET", "/catalog/node/{name}", idHandler(this::node))
-                .add("GET", "/catalog/node-services/{name}", catalogHandler(this::nodeServices))
+                        "/catalog/services",
+                        request -> queries.ofCatalog(
+                                        Audience.ALL,
+                                        hasCondition(request) ? CatalogRevisions::any : CatalogRevisions::names,
+                                        this::serviceNames)
+                                .handle(request),
+                        FILTER,
+                        NODE_META)
+                .add("GET", "/catalog/service/{name*}", queries.ofService(this::service), FILTER, NODE_META, TAG)
                 .add(
                         "GET",
-                        "/catalog/datacenters",
-                        catalogHandler((request, any) -> Document.of(
-                                ConsulResponses.json(ConsulCatalogJson.array().add(routes.datacenter())))))
-                .add("GET", "/health/service/{name}", serviceHandler(this::health), "filter", "tag")
+                        "/catalog/nodes",
+                        queries.ofCatalog(Audience.KNOWN_HOSTS, CatalogRevisions::nodes, this::nodes),
+                        FILTER,
+                        NODE_META)
                 .add(
                         "GET",
-                        "/health/checks/{name}",
-                        serviceHandler((request, found) -> checks(request, found, "any")),
-                        "filter")
+                        "/catalog/node/{name*}",
+                        queries.ofCatalog(Audience.KNOWN_HOSTS, view -> node(view, true)),
+                        FILTER)
                 .add(
                         "GET",
-                        "/health/node/{name}",
-                        catalogHandler(
-                                (request, directory) -> checks(request, instancesOnNode(request, directory), "any")),
-                        "filter")
+                        "/catalog/node-services/{name*}",
+                        queries.ofCatalog(Audience.KNOWN_HOSTS, view -> node(view, false)),
+                        FILTER)
+                .add("GET", "/health/service/{name*}", queries.ofService(this::health), FILTER, NODE_META, TAG)
+                .add("GET", "/health/checks/{name*}", queries.ofService(this::serviceChecks), FILTER, NODE_META)
+                .add("GET", "/health/node/{name*}", queries.ofCatalog(Audience.KNOWN_HOSTS, this::nodeChecks), FILTER)
                 .add(
                         "GET",
-                        "/health/state/{state}",
-                        catalogHandler((request, directory) ->
-                                checks(request, visibleInstances(directory), request.parameter("state"))),
-                        "filter")
-                .add("GET", "/agent/services", idHandler(this::agentServices), "filter")
-                .add("GET", "/agent/checks", idHandler(this::agentChecks), "filter")
-                .add("GET", "/agent/service/{id*}", this::awaitServiceHashChange)
-                .add(
-                        "GET",
-                        "/agent/health/service/name/{name*}",
-                        catalogHandler((request, directory) -> aggregatedHealth(
-                                request,
-                                visibleInstances(directory)
-                                        .filter(one ->
-                                                one.instance().service().equalsIgnoreCase(request.parameter("name"))))))
-                .add(
-                        "GET",
-                        "/agent/health/service/id/{name*}",
-                        idHandler((request, directory, rights) -> aggregatedHealth(
-                                request, withId(request.parameter("name"), directory, rights).stream())));
+                        "/health/state/{name*}",
+                        queries.ofCatalog(Audience.KNOWN_HOSTS, this::checksInState),
+                        FILTER,
+                        NODE_META);
     }
 
-    private interface CatalogRenderer {
-        Document render(WebRequest request, RegistrySnapshot directory);
-    }
+    // ------------------------------------------------------------------------------------------------ parameters
 
-    /** Renders services or checks by their ID. Which instance an ID stands for depends on the caller's permissions. */
-    private interface IdRenderer {
-        Document render(WebRequest request, RegistrySnapshot directory, Rights rights);
-    }
-
-    private interface ServiceRenderer {
-        Document render(WebRequest request, Stream<RegisteredInstance> instances);
-    }
-
-    private WebHandler catalogHandler(CatalogRenderer renderer) {
-        return request -> respond(
-                request,
-                ALL,
-                reader(
-                        request,
-                        ALL,
-                        false,
-                        RegistrySnapshot::instances,
-                        (same, directory, rights) -> renderer.render(request, directory)));
-    }
-
-    private WebHandler idHandler(IdRenderer renderer) {
-        return request -> respond(request, ALL, reader(request, ALL, true, RegistrySnapshot::instances, renderer));
-    }
-
-    private WebHandler serviceHandler(ServiceRenderer renderer) {
-        return request -> {
-            String name = request.parameter("name");
-            KeyRange range = InstanceKey.ofService(InstanceKey.DEFAULT_NAMESPACE, InstanceKey.DEFAULT_GROUP, name);
-            // As in Consul, a forbidden service looks empty. This check only records the refusal in the audit log.
-            var unused = replica.require(
-                    request.caller(), new Need.OnRange(range, (rights, attached) -> rights.mayReadAny(range)));
-            Function<RegistrySnapshot, Stream<RegisteredInstance>> instances =
-                    directory -> directory.instances(ServiceKey.of(name)).stream();
-            return respond(
-                    request,
-                    range,
-                    reader(
-                            request,
-                            range,
-                            false,
-                            instances,
-                            (same, directory, rights) -> renderer.render(request, instances.apply(directory))));
-        };
-    }
-
-    private CompletionStage<WebResponse> respond(WebRequest request, KeyRange range, BlockingQueries.Reader reader) {
-        return blockingQueries.respond(request, scopeOf(range), Length.LONG, reader);
-    }
-
-    private static Scope scopeOf(KeyRange range) {
-        return new Scope(range, rights -> rights.readable(range));
-    }
-
-    private BlockingQueries.Reader reader(
-            WebRequest request,
-            KeyRange range,
-            boolean isById,
-            Function<RegistrySnapshot, Stream<RegisteredInstance>> instances,
-            IdRenderer renderer) {
-        return (caller, freshness) -> registry.currentSnapshot(caller, range, freshness)
-                .thenApply(now -> {
-                    RegistrySnapshot all = now.snapshot();
-                    Rights rights = replica.rights(caller);
-                    boolean isFiltered = !rights.mayRead(range);
-                    boolean isPersonal = isFiltered || (isById && ServiceIdIndex.mayWriteOnlySome(rights));
-                    return new BlockingQueries.Result(
-                            () -> cache.get(
-                                            request,
-                                            all.revision(),
-                                            isPersonal ? rights : null,
-                                            () -> instances.apply(all),
-                                            () -> renderer.render(request, all.readableBy(rights, range), rights))
-                                    .thenApply(response -> ConsulResponses.markFiltered(isFiltered, rights, response)),
-                            all.revision(),
-                            now.storeRevision(),
-                            0,
-                            rights);
-                });
-    }
-
-    private static Optional<RegisteredInstance> withId(String id, RegistrySnapshot directory, Rights rights) {
-        return ServiceIdIndex.byPrecedence(
-                        visibleInstances(directory)
-                                .filter(one -> one.instance().id().equals(id)),
-                        rights)
-                .findFirst();
-    }
-
-    /** Ordered by service and id. */
-    private static Stream<RegisteredInstance> visibleInstances(RegistrySnapshot directory) {
-        return directory.services().stream()
-                .flatMap(service -> service.instances().stream())
-                .filter(ServiceIdIndex::isVisible);
-    }
-
-    // ------------------------------------------------------------------------------------------------ the catalog
-
-    private Document serviceNames(WebRequest request, RegistrySnapshot directory) {
-        FilterExpression filter = FilterExpression.of(request);
-        boolean wantsAll = request.query().find("filter").isEmpty();
-        TagsByName names = new TagsByName();
-        Stream<Part> services = JsonStream.parts(visibleInstances(directory), (json, registered) -> {
-            if (wantsAll || filter.matches(ConsulCatalogJson.catalogEntry(registered))) {
-                names.add(json, registered);
-            }
-        });
-        return Document.of(JsonStream.between(JsonGenerator::writeStartObject, services, json -> {
-            names.flush(json);
-            if (wantsAll && !names.hasConsul) {
-                json.writeArrayFieldStart("consul");
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-        }));
-    }
-
-    /** Collects the tags of one service at a time. Its instances may spell its name in different cases. */
-    private static final class TagsByName {
-        private final Map<String, Set<String>> tags = new TreeMap<>();
-        private @Nullable ServiceKey service;
-        private long bytes;
-        private boolean hasConsul;
-
-        void add(JsonGenerator json, RegisteredInstance registered) throws IOException {
-            ServiceKey key = ServiceKey.of(registered.instance().key());
-            if (!key.equals(service)) {
-                flush(json);
-                service = key;
-            }
-            Set<String> known = tags.computeIfAbsent(registered.instance().service(), any -> new TreeSet<>());
-            for (String tag : ConsulMetadata.tags(registered)) {
-                if (bytes <= ConsulLimits.LISTED_TAGS.max() && known.add(tag)) {
-                    bytes += 64 + tag.length();
-                }
-            }
-        }
-
-        void flush(JsonGenerator json) throws IOException {
-            for (Map.Entry<String, Set<String>> name : tags.entrySet()) {
-                json.writeObjectField(name.getKey(), name.getValue());
-            }
-            if (bytes > ConsulLimits.LISTED_TAGS.max()) {
-                ConsulLimits.LISTED_TAGS.count();
-            }
-            hasConsul |= tags.containsKey("consul");
-            tags.clear();
-            bytes = 0;
-        }
-    }
-
-    private Document list(
-            WebRequest request, Stream<RegisteredInstance> instances, Function<RegisteredInstance, ObjectNode> view) {
-        return list(request, instances, view, any -> true);
-    }
-
-    private Document list(
-            WebRequest request,
-            Stream<RegisteredInstance> instances,
-            Function<RegisteredInstance, ObjectNode> view,
-            Predicate<JsonNode> isWanted) {
-        FilterExpression filter = FilterExpression.of(request);
-        Set<String> tags = request.query().all().stream()
+    private static Stream<String> valuesOf(WebRequest request, String parameter) {
+        return request.query().all().stream()
                 .filter(field ->
-                        field.getKey().equals("tag") && !field.getValue().isEmpty())
-                .map(Map.Entry::getValue)
-                .collect(Collectors.toSet());
-        return Document.of(JsonStream.array(instances, (json, registered) -> {
-            if (tags.isEmpty() || new HashSet<>(ConsulMetadata.tags(registered)).containsAll(tags)) {
-                ObjectNode entry = view.apply(registered);
-                if (isWanted.test(entry) && filter.matches(entry)) {
-                    json.writeTree(entry);
-                }
+                        field.getKey().equals(parameter) && !field.getValue().isEmpty())
+                .map(Map.Entry::getValue);
+    }
+
+    private static boolean hasCondition(WebRequest request) {
+        return Stream.of(FILTER, NODE_META)
+                .flatMap(name -> valuesOf(request, name))
+                .findAny()
+                .isPresent();
+    }
+
+    private static Predicate<Node> hasNodeMeta(WebRequest request) {
+        Map<String, String> wanted = new HashMap<>();
+        valuesOf(request, NODE_META)
+                .map(pair -> pair.split(":", 2))
+                .forEach(pair -> wanted.put(pair[0], pair.length == 1 ? "" : pair[1]));
+        return node -> wanted.isEmpty() || node.metadata().entrySet().containsAll(wanted.entrySet());
+    }
+
+    private static Predicate<RegisteredInstance> hasTags(WebRequest request) {
+        List<String> wanted = valuesOf(request, TAG).toList();
+        return registered -> {
+            if (wanted.isEmpty()) {
+                return true;
             }
-        }));
-    }
-
-    private Document nodes(WebRequest request, RegistrySnapshot directory) {
-        Set<String> seen = new HashSet<>();
-        return list(
-                request,
-                visibleInstances(directory)
-                        .filter(registered -> seen.add(ConsulCatalogJson.nodeName(registered.instance()))),
-                ConsulCatalogJson::nodeJson);
-    }
-
-    private static Stream<RegisteredInstance> instancesOnNode(WebRequest request, RegistrySnapshot directory) {
-        return visibleInstances(directory)
-                .filter(registered ->
-                        ConsulCatalogJson.nodeName(registered.instance()).equals(request.parameter("name")));
-    }
-
-    private Document node(WebRequest request, RegistrySnapshot directory, Rights rights) {
-        Set<String> seen = new HashSet<>();
-        Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(instancesOnNode(request, directory), rights);
-        return nodeDocument(request, directory, JsonStream.object(instances, (json, registered) -> {
-            if (seen.add(registered.instance().id())) {
-                json.writeObjectField(registered.instance().id(), ConsulCatalogJson.service(registered));
-            }
-        }));
-    }
-
-    private Document nodeServices(WebRequest request, RegistrySnapshot directory) {
-        return nodeDocument(
-                request,
-                directory,
-                JsonStream.array(
-                        instancesOnNode(request, directory),
-                        (json, registered) -> json.writeTree(ConsulCatalogJson.service(registered))));
-    }
-
-    private static Document nodeDocument(WebRequest request, RegistrySnapshot directory, Stream<Part> services) {
-        Optional<RegisteredInstance> first = instancesOnNode(request, directory).findFirst();
-        if (first.isEmpty()) {
-            return Document.of(WebResponse.json(200, "null"));
-        }
-        Part start = json -> {
-            json.writeStartObject();
-            json.writeObjectField("Node", ConsulCatalogJson.nodeJson(first.get()));
-            json.writeFieldName("Services");
+            Set<String> tags = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+            tags.addAll(ConsulAttributes.tags(registered));
+            return tags.containsAll(wanted);
         };
-        return Document.of(JsonStream.between(start, services, JsonGenerator::writeEndObject));
     }
 
-    // ------------------------------------------------------------------------------------------------ health
-
-    private Document health(WebRequest request, Stream<RegisteredInstance> instances) {
-        boolean onlyPassing = onlyPassing(request);
-        return list(
-                request,
-                instances,
-                ConsulCatalogJson::healthEntry,
-                entry -> !onlyPassing
-                        || ConsulCatalogJson.worstStatus(entry.path("Checks")).equals("passing"));
+    /** There are no network coordinates. All that is known for {@code ?near} is that a node is nearest to itself. */
+    private static Comparator<String> nodeOrder(View view) {
+        String near = view.request().query().find("near").orElse("");
+        String first = near.equals("_agent") ? view.host().node().name() : near;
+        return Comparator.<String, Boolean>comparing(name -> !name.equalsIgnoreCase(first))
+                .thenComparing(String.CASE_INSENSITIVE_ORDER);
     }
 
     private static boolean onlyPassing(WebRequest request) {
@@ -365,121 +151,184 @@ final class ConsulCatalogRoutes {
         return !passing.matches("(?i)0|f|false");
     }
 
-    private Document checks(WebRequest request, Stream<RegisteredInstance> instances, String state) {
-        FilterExpression filter = FilterExpression.of(request);
-        boolean includesNodeChecks = !request.path().contains("/health/checks/");
-        Set<String> seenNodes = new HashSet<>();
-        return Document.of(JsonStream.array(instances, (json, registered) -> {
-            for (JsonNode check : ConsulCatalogJson.checks(registered)) {
-                boolean isNodeCheck = check.path("ServiceID").asText().isEmpty();
-                boolean isWanted =
-                        state.equals("any") || check.path("Status").asText().equals(state);
-                if (isWanted
-                        && filter.matches(check)
-                        && (!isNodeCheck
-                                || (includesNodeChecks
-                                        && seenNodes.add(check.path("Node").asText())))) {
-                    json.writeTree(check);
-                }
-            }
-        }));
-    }
+    // ------------------------------------------------------------------------------------------------ services
 
-    /** Aggregates the health of the instances into one status, with an HTTP status code for monitoring tools. */
-    private Document aggregatedHealth(WebRequest request, Stream<RegisteredInstance> instances) {
-        List<RegisteredInstance> found = instances.toList();
-        if (found.isEmpty()) {
-            return Document.of(WebResponse.text(404, "critical"));
-        }
-        Set<String> statuses = found.stream()
-                .map(registered -> ConsulCatalogJson.worstStatus(ConsulCatalogJson.checks(registered)))
-                .collect(Collectors.toSet());
-        String worst = Stream.of("critical", "warning")
-                .filter(statuses::contains)
-                .findFirst()
-                .orElse("passing");
-        int status = worst.equals("passing") ? 200 : worst.equals("warning") ? 429 : 503;
-        if ("text".equals(request.query().get("format"))) {
-            return Document.of(WebResponse.text(status, worst));
-        }
-        JsonStream.ItemWriter<RegisteredInstance> entry = (json, registered) -> {
-            ArrayNode checks = ConsulCatalogJson.checks(registered);
-            json.writeStartObject();
-            json.writeStringField("AggregatedStatus", ConsulCatalogJson.worstStatus(checks));
-            json.writeObjectField("Service", ConsulCatalogJson.service(registered));
-            json.writeObjectField("Checks", checks);
+    private Document serviceNames(View view) {
+        FilterExpression filter = FilterExpression.of(view.request());
+        boolean wantsAll = !hasCondition(view.request());
+        Predicate<Node> hasNodeMeta = hasNodeMeta(view.request());
+        TagsByName names = new TagsByName();
+        Stream<Part> services = JsonStream.parts(view.catalog().instances(), (json, registered) -> {
+            Node node = wantsAll ? null : view.catalog().nodeOf(registered);
+            if (node == null || (hasNodeMeta.test(node) && filter.matches(format.catalogEntry(node, registered)))) {
+                names.add(json, registered);
+            }
+        });
+        return Document.of(JsonStream.between(JsonGenerator::writeStartObject, services, json -> {
+            names.flush(json);
             json.writeEndObject();
-        };
-        boolean isOne = request.path().contains("/service/id/");
-        return Document.of(
-                status,
-                isOne ? JsonStream.parts(found.stream().limit(1), entry) : JsonStream.array(found.stream(), entry));
+        }));
     }
 
-    // ------------------------------------------------------------------------------------------------ the agent's own
+    /** Collects the tags of one service at a time. Its instances may spell its name in different cases. */
+    private static final class TagsByName {
+        private final Map<String, Set<String>> tags = new TreeMap<>();
+        private @Nullable ServiceKey service;
+        private long bytes;
 
-    private Document agentServices(WebRequest request, RegistrySnapshot directory, Rights rights) {
-        FilterExpression filter = FilterExpression.of(request);
-        Set<String> seen = new HashSet<>();
-        Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(visibleInstances(directory), rights);
-        return Document.of(JsonStream.object(instances, (json, registered) -> {
-            ObjectNode service = agentServiceJson(registered);
-            if (filter.matches(service) && seen.add(registered.instance().id())) {
-                json.writeObjectField(registered.instance().id(), service);
+        void add(JsonGenerator json, RegisteredInstance registered) throws IOException {
+            ServiceKey key = ServiceKey.of(registered.instance().key());
+            if (!key.equals(service)) {
+                flush(json);
+                service = key;
+            }
+            Set<String> known = tags.computeIfAbsent(registered.instance().service(), any -> new TreeSet<>());
+            for (String tag : ConsulAttributes.tags(registered)) {
+                if (bytes <= ConsulLimits.LISTED_TAGS.max() && known.add(tag)) {
+                    bytes += 64 + tag.length();
+                }
+            }
+        }
+
+        void flush(JsonGenerator json) throws IOException {
+            for (Map.Entry<String, Set<String>> name : tags.entrySet()) {
+                json.writeObjectField(name.getKey(), name.getValue());
+            }
+            if (bytes > ConsulLimits.LISTED_TAGS.max()) {
+                ConsulLimits.LISTED_TAGS.count();
+            }
+            tags.clear();
+            bytes = 0;
+        }
+    }
+
+    private static Stream<RegisteredInstance> instancesOfService(View view) {
+        return view.catalog()
+                .instances(view.request().parameter("name"))
+                .sorted(Comparator.<RegisteredInstance, String>comparing(
+                                one -> one.instance().nodeName(), nodeOrder(view))
+                        .thenComparing(one -> one.instance().serviceId(), String.CASE_INSENSITIVE_ORDER));
+    }
+
+    private Document service(View view) {
+        return entries(view, format::catalogEntry, any -> true);
+    }
+
+    private Document health(View view) {
+        boolean onlyPassing = onlyPassing(view.request());
+        return entries(
+                view, format::healthEntry, one -> !onlyPassing || view.catalog().statusOf(one) == CheckStatus.PASSING);
+    }
+
+    private static Document entries(
+            View view,
+            BiFunction<Node, RegisteredInstance, ObjectNode> toEntry,
+            Predicate<RegisteredInstance> isWanted) {
+        FilterExpression filter = FilterExpression.of(view.request());
+        Predicate<Node> hasNodeMeta = hasNodeMeta(view.request());
+        Predicate<RegisteredInstance> isSelected = hasTags(view.request()).and(isWanted);
+        return Document.of(JsonStream.array(instancesOfService(view), (json, registered) -> {
+            Node node = view.catalog().nodeOf(registered);
+            if (hasNodeMeta.test(node) && isSelected.test(registered)) {
+                writeIf(json, filter, toEntry.apply(node, registered));
             }
         }));
     }
 
-    private static ObjectNode agentServiceJson(RegisteredInstance registered) {
-        ObjectNode service = ConsulCatalogJson.service(registered);
-        service.put("Datacenter", ConsulCatalogJson.DATACENTER);
-        String content = service.deepCopy()
-                .without(List.of("CreateIndex", "ModifyIndex"))
-                .toString();
-        service.put(
-                "ContentHash",
-                Long.toHexString(UUID.nameUUIDFromBytes(content.getBytes(UTF_8)).getLeastSignificantBits()));
-        return service;
+    private static void writeIf(JsonGenerator json, FilterExpression filter, ObjectNode entry) throws IOException {
+        if (filter.matches(entry)) {
+            json.writeTree(entry);
+        }
     }
 
-    /** With {@code ?hash=}, blocks until the service's content hash differs or the query times out. */
-    private CompletionStage<WebResponse> awaitServiceHashChange(WebRequest request) {
-        String knownHash = request.query().find("hash").orElse("");
-        return blockingQueries.respondWhen(
-                request,
-                scopeOf(ALL),
-                reader(
-                        request,
-                        ALL,
-                        true,
-                        RegistrySnapshot::instances,
-                        (same, directory, rights) -> Document.of(agentService(request, directory, rights))),
-                response -> !knownHash.equals(response.headers().get("X-Consul-ContentHash")));
+    // ------------------------------------------------------------------------------------------------ nodes
+
+    private static Stream<Node> selectedNodes(View view) {
+        Set<String> names = new TreeSet<>(nodeOrder(view));
+        names.addAll(view.catalog().nodeNames());
+        names.add(view.host().node().name());
+        return names.stream().map(view::node).filter(Objects::nonNull).filter(hasNodeMeta(view.request()));
     }
 
-    private WebResponse agentService(WebRequest request, RegistrySnapshot directory, Rights rights) {
-        String id = request.parameter("id");
-        return withId(id, directory, rights)
-                .map(registered -> {
-                    ObjectNode service = agentServiceJson(registered);
-                    return ConsulResponses.json(service)
-                            .withHeader(
-                                    "X-Consul-ContentHash",
-                                    service.path("ContentHash").asText());
-                })
-                .orElseGet(() -> WebResponse.text(404, "unknown service ID: " + id));
+    private Document nodes(View view) {
+        FilterExpression filter = FilterExpression.of(view.request());
+        return Document.of(
+                JsonStream.array(selectedNodes(view), (json, node) -> writeIf(json, filter, format.node(node))));
     }
 
-    private Document agentChecks(WebRequest request, RegistrySnapshot directory, Rights rights) {
-        FilterExpression filter = FilterExpression.of(request);
+    /** A node with its services, as an object by ID or as an array. */
+    private Document node(View view, boolean isById) {
+        FilterExpression filter = FilterExpression.of(view.request());
+        Node node = view.node(CatalogQueries.requireName(view.request(), "node name"));
+        if (node == null) {
+            return Document.of(WebResponse.json(200, isById ? "null" : "{\"Node\":null,\"Services\":null}"));
+        }
+        Stream<RegisteredInstance> instances = view.catalog()
+                .instancesOn(node.name())
+                .sorted(Comparator.<RegisteredInstance, String>comparing(
+                                one -> one.instance().serviceId())
+                        .thenComparing(NodeScope.precedence(view.rights())));
         Set<String> seen = new HashSet<>();
-        Stream<RegisteredInstance> instances = ServiceIdIndex.byPrecedence(visibleInstances(directory), rights);
-        return Document.of(JsonStream.object(instances, (json, registered) -> {
-            for (JsonNode check : ConsulCatalogJson.checks(registered)) {
-                String id = check.path("CheckID").asText();
-                if (!check.path("ServiceID").asText().isEmpty() && filter.matches(check) && seen.add(id)) {
-                    json.writeObjectField(id, check);
-                }
+        Stream<Part> services = isById
+                ? JsonStream.object(instances, (json, registered) -> {
+                    ObjectNode service = ConsulCatalogJson.service(registered);
+                    if (seen.add(registered.instance().serviceId()) && filter.matches(service)) {
+                        json.writeObjectField(registered.instance().serviceId(), service);
+                    }
+                })
+                : JsonStream.array(
+                        instances, (json, registered) -> writeIf(json, filter, ConsulCatalogJson.service(registered)));
+        Part start = json -> {
+            json.writeStartObject();
+            json.writeObjectField("Node", format.node(node));
+            json.writeFieldName("Services");
+        };
+        return Document.of(JsonStream.between(start, services, JsonGenerator::writeEndObject));
+    }
+
+    // ------------------------------------------------------------------------------------------------ checks
+
+    private static Stream<PlacedCheck> checksOf(Node node, RegisteredInstance instance) {
+        return CatalogChecks.of(instance.instance()).stream().map(check -> new PlacedCheck(node, instance, check));
+    }
+
+    private static Stream<PlacedCheck> checksOn(View view, Node node) {
+        return Stream.concat(
+                        CatalogChecks.of(node).stream().map(check -> new PlacedCheck(node, null, check)),
+                        view.catalog()
+                                .instancesOn(node.name())
+                                .sorted(Catalog.OLDEST_FIRST)
+                                .flatMap(instance -> checksOf(node, instance)))
+                .sorted(Comparator.comparing(placed -> placed.check.id(), String.CASE_INSENSITIVE_ORDER));
+    }
+
+    private Document serviceChecks(View view) {
+        Predicate<Node> hasNodeMeta = hasNodeMeta(view.request());
+        return checks(
+                view,
+                instancesOfService(view)
+                        .flatMap(instance -> checksOf(view.catalog().nodeOf(instance), instance)),
+                placed -> hasNodeMeta.test(placed.node));
+    }
+
+    private Document nodeChecks(View view) {
+        Node node = view.node(CatalogQueries.requireName(view.request(), "node name"));
+        return checks(view, node == null ? Stream.empty() : checksOn(view, node), any -> true);
+    }
+
+    private Document checksInState(View view) {
+        String state = CatalogQueries.requireName(view.request(), "check state");
+        return checks(
+                view,
+                selectedNodes(view).flatMap(node -> checksOn(view, node)),
+                placed -> state.equals("any") || placed.check.status().text().equals(state));
+    }
+
+    private static Document checks(View view, Stream<PlacedCheck> checks, Predicate<PlacedCheck> isWanted) {
+        FilterExpression filter = FilterExpression.of(view.request());
+        return Document.of(JsonStream.array(checks, (json, placed) -> {
+            if (isWanted.test(placed)) {
+                writeIf(json, filter, ConsulCatalogJson.check(placed.node, placed.instance, placed.check));
             }
         }));
     }

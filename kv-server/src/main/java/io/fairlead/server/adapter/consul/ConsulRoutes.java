@@ -6,6 +6,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
+import java.util.List;
 
 /** Registers the routes of the Consul HTTP API under {@code /v1}. */
 public final class ConsulRoutes {
@@ -33,19 +34,24 @@ public final class ConsulRoutes {
 
     /** Adds the routes, for a datacenter with the default name. */
     public void addTo(WebRoutes table) {
-        addTo(new ConsulRouter(table, Datacenter.DEFAULT));
+        addTo(new ConsulRouter(table, Datacenter.DEFAULT), List.of());
     }
 
-    void addTo(ConsulRouter routes) {
+    void addTo(ConsulRouter routes, List<String> proxies) {
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
-        new AgentRoutes(registry, new ServiceIdIndex(replica, registry)).addTo(routes);
-        new ConsulCatalogRoutes(replica, registry, blockingQueries, new CatalogResponseCache(replica.memory()))
-                .addTo(routes);
+        CallingHosts hosts = new CallingHosts(registry, proxies);
+        CatalogWriter catalog = new CatalogWriter(registry);
+        CatalogQueries queries = new CatalogQueries(replica, registry, blockingQueries, hosts);
+        ConsulCatalogJson format = new ConsulCatalogJson(routes.datacenter());
+        new AgentRoutes(replica, catalog, hosts).addTo(routes);
+        new AgentQueryRoutes(queries, routes.datacenter()).addTo(routes);
+        new CatalogWriteRoutes(catalog).addTo(routes);
+        new ConsulCatalogRoutes(queries, format).addTo(routes);
         KvTxnExecutor keys = new KvTxnExecutor(replica, layout);
         new KvImportRoutes(replica, keys).addTo(routes);
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);
         new KvRoutes(keys, layout, reads).addTo(routes);
         new SessionRoutes(new ConsulSessionStore(replica, layout), new SessionAccess(layout), reads).addTo(routes);
-        new ConsulStatusRoutes(replica, routes.datacenter()).addTo(routes);
+        new ConsulStatusRoutes(replica, hosts, routes.datacenter()).addTo(routes);
     }
 }

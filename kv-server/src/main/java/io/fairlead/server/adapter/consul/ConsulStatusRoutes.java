@@ -8,6 +8,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.service.registry.Node;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -21,9 +22,11 @@ final class ConsulStatusRoutes {
     private static final String VERSION = "1.21.0";
 
     private final Replica replica;
+    private final CallingHosts hosts;
     private final String datacenter;
 
-    ConsulStatusRoutes(Replica replica, String datacenter) {
+    ConsulStatusRoutes(Replica replica, CallingHosts hosts, String datacenter) {
+        this.hosts = hosts;
         this.datacenter = datacenter;
         this.replica = replica;
     }
@@ -72,11 +75,15 @@ final class ConsulStatusRoutes {
     }
 
     private ObjectNode memberJson(Member member) {
+        return memberJson(member.getName(), host(member), "consul");
+    }
+
+    private ObjectNode memberJson(String name, String address, String role) {
         ObjectNode json = Json.MAPPER.createObjectNode();
-        json.put("Name", member.getName());
-        json.put("Addr", host(member));
+        json.put("Name", name);
+        json.put("Addr", address);
         json.put("Port", 8301);
-        json.putObject("Tags").put("role", "consul").put("dc", datacenter);
+        json.putObject("Tags").put("role", role).put("dc", datacenter);
         json.put("Status", ALIVE);
         return json;
     }
@@ -89,23 +96,27 @@ final class ConsulStatusRoutes {
         });
     }
 
+    /** Describes the agent that the calling host would have. */
     private CompletionStage<WebResponse> self(WebRequest request) {
         return listMembers(request).thenApply(members -> {
             Member self = members.stream()
                     .filter(member -> member.getID() == replica.memberId())
                     .findFirst()
                     .orElse(Member.getDefaultInstance());
+            Node node = hosts.nodeOf(request);
+            boolean isServer = members.stream().anyMatch(member -> node.isNamed(member.getName()));
             ObjectNode json = Json.MAPPER.createObjectNode();
             json.putObject("Config")
                     .put("Datacenter", datacenter)
-                    .put("NodeName", self.getName())
-                    .put("NodeID", Long.toHexString(self.getID()))
-                    .put("Server", true)
+                    .put("NodeName", node.name())
+                    .put("NodeID", node.id())
+                    .put("Server", isServer)
                     .put("Version", VERSION);
-            json.set("Member", memberJson(self));
-            json.putObject("Meta");
+            json.set("Member", memberJson(node.name(), node.address(), isServer ? "consul" : "node"));
+            json.set("Meta", Json.MAPPER.valueToTree(node.metadata()));
             json.putObject("Stats")
                     .putObject("fairlead")
+                    .put("member", self.getName())
                     .put("alarms", replica.alarms().stream().map(Enum::name).collect(Collectors.joining(",")));
             return ConsulResponses.json(json);
         });

@@ -65,6 +65,14 @@ record JsonBody(JsonNode json) {
         return json.asText("");
     }
 
+    String textOr(String ifEmpty) {
+        return text().isEmpty() ? ifEmpty : text();
+    }
+
+    List<String> asStrings() {
+        return elements().stream().map(JsonBody::text).toList();
+    }
+
     boolean asBoolean() {
         return json.asBoolean(false);
     }

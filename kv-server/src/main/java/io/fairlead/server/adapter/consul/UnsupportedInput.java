@@ -41,7 +41,7 @@ final class UnsupportedInput {
 
     private UnsupportedInput() {}
 
-    private static Set<String> normalized(String names) {
+    static Set<String> normalized(String names) {
         return Stream.of(names.split(" ")).map(JsonBody::normalize).collect(Collectors.toUnmodifiableSet());
     }
 
@@ -88,6 +88,21 @@ final class UnsupportedInput {
                 throw refusal("field", field);
             }
         }
+    }
+
+    /** Refuses all fields of one object but the {@link #normalized} ones, where Consul rejects unknown fields too. */
+    static void refuseOthers(JsonBody body, Set<String> implemented) {
+        for (Map.Entry<String, JsonNode> field : body.json().properties()) {
+            if (!implemented.contains(JsonBody.normalize(field.getKey()))
+                    && !isUnset(field.getKey(), field.getValue())) {
+                throw refusal("field", field.getKey());
+            }
+        }
+    }
+
+    /** Whether a value is missing or has only zero values. */
+    static boolean isEmpty(JsonBody body) {
+        return isUnset("", body.json());
     }
 
     private static boolean isUnset(String name, String value) {

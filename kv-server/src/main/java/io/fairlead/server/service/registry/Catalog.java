@@ -23,8 +23,8 @@ public final class Catalog {
     /** The service that each member has. */
     public static final String MEMBER_SERVICE = "consul";
 
-    /** The id of the check that says that a node's agent is alive. */
-    public static final String SERF_HEALTH = "serfHealth";
+    /** The scope of the instances that have no node, and answer to their ids from any host. */
+    public static final String ANY_HOST = "";
 
     /** The keys of the instances in the catalog. */
     public static final KeyRange INSTANCES =
@@ -62,6 +62,11 @@ public final class Catalog {
         return snapshot;
     }
 
+    /** The part of this catalog that a user may read. */
+    public Catalog readableBy(Rights rights) {
+        return new Catalog(snapshot.readableBy(rights, INSTANCES), members);
+    }
+
     /** The members, without their records. */
     public List<Node> members() {
         return members;
@@ -89,22 +94,36 @@ public final class Catalog {
                 : null;
     }
 
+    /** Whether a node exists, whoever may see it. */
+    public boolean hasNode(String name) {
+        return described(name) != null
+                || snapshot.unfiltered().instancesOn(name).findAny().isPresent();
+    }
+
+    /** A node's record, whoever may read it; null if it has none. */
+    public @Nullable RegisteredInstance record(String node) {
+        return snapshot.nodeRecord(node);
+    }
+
     /** The node of an instance. */
     public Node nodeOf(RegisteredInstance registered) {
         Instance instance = registered.instance();
-        NodeLink link = instance.node();
         Node described = described(instance.nodeName());
         return described != null
                 ? withAgent(described, described.hasAgent() || hasAgent(instance))
                 : new Node(
                         instance.nodeName(),
-                        link == null ? instance.host() : link.address(),
+                        nodeAddress(instance),
                         hasAgent(instance),
                         null,
                         registered.createRevision());
     }
 
-    private static boolean hasAgent(Instance instance) {
+    static String nodeAddress(Instance instance) {
+        return instance.node() == null ? instance.host() : instance.node().address();
+    }
+
+    static boolean hasAgent(Instance instance) {
         return instance.node() == null || instance.node().byAgent();
     }
 
@@ -238,7 +257,7 @@ public final class Catalog {
         return new RegisteredInstance(instance, 0, member.revision());
     }
 
-    /** The stored instances in a scope of {@link CatalogTerms}, in no order. */
+    /** The stored instances in a scope, in no order. A scope is a node's name, an agent's address or {@link #ANY_HOST}. */
     public Stream<RegisteredInstance> inScope(String scope) {
         return search(CatalogTerms.all(scope), scope);
     }
@@ -252,7 +271,7 @@ public final class Catalog {
     /** The stored instances in a scope that answer to a check id. */
     public Stream<RegisteredInstance> withCheckId(String scope, String id) {
         return search(CatalogTerms.check(scope, id), scope)
-                .filter(one -> checkIds(one).contains(id));
+                .filter(one -> CatalogChecks.ids(one.instance()).contains(id));
     }
 
     private Stream<RegisteredInstance> search(int term, String scope) {
@@ -264,7 +283,31 @@ public final class Catalog {
                                 .anyMatch(folded::equals));
     }
 
-    static List<String> checkIds(RegisteredInstance registered) {
-        return List.of("service:" + registered.instance().serviceId());
+    // ------------------------------------------------------------------------------------------------ checks
+
+    /** A check of a node or of one of its instances, as {@link CatalogChecks} presents it; null if there is none. */
+    public @Nullable Check findCheck(String node, String checkId) {
+        Node found = node(node);
+        if (found == null) {
+            return null;
+        }
+        return Stream.concat(
+                        CatalogChecks.of(found).stream(),
+                        withCheckId(node, checkId)
+                                .sorted(OLDEST_FIRST)
+                                .flatMap(one -> CatalogChecks.of(one.instance()).stream()))
+                .filter(check -> check.id().equals(checkId))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The worst status of the checks of an instance and of its node. */
+    public CheckStatus statusOf(RegisteredInstance registered) {
+        return Stream.concat(
+                        Stream.of(registered),
+                        Stream.ofNullable(record(registered.instance().nodeName())))
+                .flatMap(one -> CatalogChecks.of(one.instance()).stream())
+                .map(Check::status)
+                .reduce(CheckStatus.PASSING, CheckStatus::worst);
     }
 }

@@ -9,14 +9,11 @@ import java.util.stream.Stream;
  * thousands of hosts can use the same id, and one host can have thousands of ids.
  */
 final class CatalogTerms {
-    /** The scope of the instances that have no node, and answer to their ids from any host. */
-    static final String ANY_HOST = "";
-
     private static final int[] NONE = {};
 
     private CatalogTerms() {}
 
-    /** The instances in a scope, which is a node's name, an agent's address or {@link #ANY_HOST}. */
+    /** The instances in a scope, which is a node's name, an agent's address or {@link Catalog#ANY_HOST}. */
     static int all(String scope) {
         return hash(1, scope, "");
     }
@@ -56,7 +53,7 @@ final class CatalogTerms {
         if (!Catalog.includes(instance)) {
             return NONE;
         }
-        List<String> checkIds = Catalog.checkIds(registered);
+        List<String> checkIds = CatalogChecks.ids(instance);
         IntStream.Builder terms = IntStream.builder();
         scopesOf(instance).forEach(scope -> {
             terms.add(all(scope)).add(service(scope, instance.serviceId()));
@@ -72,7 +69,7 @@ final class CatalogTerms {
     static Stream<String> scopesOf(Instance instance) {
         NodeLink node = instance.node();
         if (node == null) {
-            return Stream.of(instance.nodeName(), ANY_HOST);
+            return Stream.of(instance.nodeName(), Catalog.ANY_HOST);
         }
         return node.byAgent() ? Stream.of(node.name(), node.address()) : Stream.of(node.name());
     }

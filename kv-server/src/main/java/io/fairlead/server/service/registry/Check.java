@@ -100,7 +100,7 @@ public record Check(
      * This check after it has replaced {@code old}. Registering again does not change a status that probes or
      * heartbeats have established. A new target is probed as if for the first time.
      */
-    Check replacing(Check old) {
+    public Check replacing(Check old) {
         if (kind() != old.kind() || kind() == CheckKind.NONE) {
             return this;
         }

@@ -19,6 +19,9 @@ public final class ConsulAttributes {
     /** The extra with the node's name, in records of feature level 1. */
     public static final String NODE = "consul.node";
 
+    /** The extra with the reason for maintenance mode, in records of feature level 1. */
+    public static final String MAINTENANCE = "consul.maintenance";
+
     private ConsulAttributes() {}
 
     /** An instance's tags. */

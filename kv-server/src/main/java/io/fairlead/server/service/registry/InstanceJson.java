@@ -27,7 +27,7 @@ public final class InstanceJson {
     static ByteString writeMerged(Instance instance) {
         ObjectNode json = Json.MAPPER.valueToTree(instance);
         LegacyChecks.rewrite(instance, json);
-        return write(json.remove(OVERRIDE_FIELDS));
+        return write(json.remove(OVERRIDE_FIELDS).without("node"));
     }
 
     /** Reads retained overrides; none if the value is something else. */

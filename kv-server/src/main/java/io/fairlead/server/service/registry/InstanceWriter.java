@@ -158,12 +158,12 @@ final class InstanceWriter {
                 : replica.randomId();
     }
 
-    /** The write that would register {@code after}. */
-    AtomicWriteRequest registration(StoredInstance stored, Instance merged) {
+    /** The write that would store a record. */
+    AtomicWriteRequest.Builder toWrite(Kind kind, StoredInstance stored, Instance merged) {
         Instance after = CheckLeases.assign(stored.instance(), merged, replica::randomId);
         long lease = leaseFor(stored, after);
         InstanceChange change = new InstanceChange(stored, after, lease, separatesOverrides(stored));
-        return toWrite(Kind.REGISTRATION, stored, after, lease, change).build();
+        return toWrite(kind, stored, after, lease, change);
     }
 
     private AtomicWriteRequest.Builder toWrite(
@@ -221,27 +221,38 @@ final class InstanceWriter {
             if (after == null && !dropsRetained) {
                 return confirmUnchanged(caller, stored, UpdateResult.NONE);
             }
-            boolean separates = separatesOverrides(stored);
-            Overrides retained = old != null && retainsOverrides ? old.overridesOrNone() : Overrides.NONE;
-            AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
-            InstanceChange.addConditions(write, stored, separates ? retained : null);
-            if (after != null) {
-                write.addRemovalsBuilder()
-                        .setKey(stored.recordKey())
-                        .setLastValue(new InstanceChange(stored, after, 0, separates).serialize());
-                CheckLeases.addTo(write, old, null);
-                if (!stored.secrets().requests().isEmpty()) {
-                    write.getTxnBuilder().addSuccess(StoreOps.delete(CheckSecrets.keyOf(key)));
-                }
-                if (stored.lease() == 0) {
-                    write.addRemovalsBuilder().setKey(ConnectionCountStore.keyOf(key));
-                } else {
-                    write.addRevokes(stored.lease());
-                }
-            }
-            return execute(caller, fencingToken, write)
+            return execute(caller, fencingToken, toRemoval(stored, after, retainsOverrides))
                     .thenApply(applied -> applied.map(revision -> new UpdateResult(stored.registered(), revision)));
         });
+    }
+
+    /**
+     * The write that removes a record.
+     *
+     * @param last its last value; null if only its retained overrides are left
+     */
+    AtomicWriteRequest.Builder toRemoval(StoredInstance stored, @Nullable Instance last, boolean retainsOverrides) {
+        InstanceKey key = stored.key();
+        Instance old = stored.registered() == null ? null : stored.registered().instance();
+        boolean separates = separatesOverrides(stored);
+        Overrides retained = old != null && retainsOverrides ? old.overridesOrNone() : Overrides.NONE;
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
+        InstanceChange.addConditions(write, stored, separates ? retained : null);
+        if (last != null) {
+            write.addRemovalsBuilder()
+                    .setKey(stored.recordKey())
+                    .setLastValue(new InstanceChange(stored, last, 0, separates).serialize());
+            CheckLeases.addTo(write, old, null);
+            if (!stored.secrets().requests().isEmpty()) {
+                write.getTxnBuilder().addSuccess(StoreOps.delete(CheckSecrets.keyOf(key)));
+            }
+            if (stored.lease() == 0) {
+                write.addRemovalsBuilder().setKey(ConnectionCountStore.keyOf(key));
+            } else {
+                write.addRevokes(stored.lease());
+            }
+        }
+        return write;
     }
 
     /** Reads both keys of an instance linearizably. The caller needs read and write permission. */
@@ -302,7 +313,7 @@ final class InstanceWriter {
     }
 
     /** The revision of the write; empty if it had no effect because the store or the term had changed. */
-    private CompletionStage<Optional<Long>> execute(
+    CompletionStage<Optional<Long>> execute(
             Caller caller, @Nullable FencingToken fencingToken, AtomicWriteRequest.Builder write) {
         if (fencingToken != null && fencingToken.condition() != null) {
             write.getTxnBuilder().addCompare(fencingToken.condition());

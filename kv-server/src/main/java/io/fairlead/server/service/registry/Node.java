@@ -28,6 +28,9 @@ public record Node(
     private static final String AGENT = "node.agent";
     private static final String ADDRESS_PREFIX = "node.address.";
 
+    /** What each of Consul's agents has. */
+    private static final Map<String, String> AGENT_METADATA = Map.of("consul-network-segment", "");
+
     /** The node of a host that has no record. */
     public static Node ofHost(String name, String address) {
         return new Node(name, address, true, null, 1);
@@ -78,7 +81,10 @@ public record Node(
 
     /** User-defined key-value pairs. */
     public Map<String, String> metadata() {
-        return record == null ? Map.of() : record.instance().metadata();
+        if (record != null) {
+            return record.instance().metadata();
+        }
+        return hasAgent ? AGENT_METADATA : Map.of();
     }
 
     /** Whether a check of the node is critical, or it is in maintenance mode. */
@@ -88,13 +94,15 @@ public record Node(
 
     /** The record of this node; one that changes nothing about it if it has none. */
     public Instance toRecord() {
-        return record != null ? record.instance() : toRecord(name, address, id(), taggedAddresses(), Map.of());
+        return record != null ? record.instance() : toRecord(name, address, id(), taggedAddresses(), metadata());
     }
 
     /** The record of this node with another description. Its checks and maintenance mode stay. */
     public Instance toRecord(
             String newName, String newAddress, String id, Map<String, String> tagged, Map<String, String> metadata) {
-        Map<String, String> extras = new TreeMap<>();
+        Map<String, String> extras =
+                new TreeMap<>(record == null ? Map.of() : record.instance().extras());
+        extras.keySet().removeIf(key -> key.equals(ID) || key.startsWith(ADDRESS_PREFIX));
         tagged.forEach((purpose, value) -> extras.put(ADDRESS_PREFIX + purpose, value));
         if (!id.isEmpty()) {
             extras.put(ID, id);

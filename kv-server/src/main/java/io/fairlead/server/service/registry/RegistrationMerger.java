@@ -8,13 +8,17 @@ final class RegistrationMerger {
 
     /** The record after {@code reported} has registered. */
     static Instance merge(StoredInstance stored, Instance reported, ChangeInfo change) {
-        Instance old = stored.instance();
+        return merge(stored.instance(), stored.retained(), reported, change);
+    }
+
+    /** As above, where {@code retained} applies if there is no {@code old} record. */
+    static Instance merge(@Nullable Instance old, Overrides retained, Instance reported, ChangeInfo change) {
         long upMillis = reported.status() == InstanceStatus.UP ? change.atMillis() : 0;
         InstanceBuilder merged = (old == null ? reported : keepingResults(old, reported))
                 .toBuilder().change(change);
         if (old == null) {
             // Eureka's clients and servers pass on a status override that they have seen elsewhere.
-            return merged.overrides(stored.retained().isEmpty() ? reported.overridesOrNone() : stored.retained())
+            return merged.overrides(retained.isEmpty() ? reported.overridesOrNone() : retained)
                     .registeredMillis(change.atMillis())
                     .upMillis(upMillis)
                     .build();

@@ -1,6 +1,7 @@
 package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
@@ -43,6 +44,7 @@ public final class Registry {
     private final RegistryCache cache;
     private volatile boolean hasCaughtUp;
     private final InstanceWriter writer;
+    private final RegistryEditor editor;
     private final HeartbeatBatcher heartbeats;
     private final ConnectionCountStore connectionCounts;
     private final LoadBalancer loadBalancer;
@@ -70,12 +72,14 @@ public final class Registry {
         this.memberNodes = new MemberNodes(replica);
         this.cache = new RegistryCache(replica, clock, worker, selfPreservation);
         this.writer = new InstanceWriter(replica, cache, minTtlSeconds, worker::execute);
+        this.editor = new RegistryEditor(replica, this, writer, this::change, worker::execute);
         this.heartbeats = new HeartbeatBatcher(replica, worker);
         this.connectionCounts = new ConnectionCountStore(replica);
         this.loadBalancer = new LoadBalancer(connectionCounts::connections);
         DirectRegistryWrites.install(replica, cache);
         new SelfPreservationFlag(replica, selfPreservation, worker).start();
         new OverrideRetention(replica, cache, worker, rules.overrideRetention()).start();
+        new NodeFollower(replica, this, cache, worker).start();
     }
 
     /**
@@ -138,8 +142,11 @@ public final class Registry {
                             store -> some.stream()
                                     .map(instance -> {
                                         StoredInstance stored = StoredInstance.read(store, instance.key());
-                                        return writer.registration(
-                                                stored, RegistrationMerger.merge(stored, instance, change));
+                                        return writer.toWrite(
+                                                        Kind.REGISTRATION,
+                                                        stored,
+                                                        RegistrationMerger.merge(stored, instance, change))
+                                                .build();
                                     })
                                     .toList()))
                     .thenCompose(plan::add);
@@ -157,7 +164,9 @@ public final class Registry {
     private @Nullable Instance mergeRegistration(Caller caller, StoredInstance stored, @Nullable Instance reported) {
         return reported == null
                 ? null
-                : RegistrationMerger.merge(stored, reported, change(caller, ChangeInfo.REGISTERED));
+                : NodeFollower.follow(
+                        RegistrationMerger.merge(stored, reported, change(caller, ChangeInfo.REGISTERED)),
+                        cache.latest());
     }
 
     /**
@@ -353,6 +362,22 @@ public final class Registry {
         return cache.awaitRevision(revision).handle((snapshot, timeout) -> null);
     }
 
+    /** Changes several instances and nodes atomically. */
+    public RegistryEditor editor() {
+        return editor;
+    }
+
+    /** Whether instances can name their node, and nodes can have records. This needs feature level 2. */
+    public boolean hasNodes() {
+        return replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
+    }
+
+    /** Completes when the instances on a node reflect its health and address here. Never fails: the leader sees to it. */
+    public CompletionStage<Void> awaitInstancesOf(String node) {
+        return cache.await(now -> now.instancesOn(node).noneMatch(one -> NodeFollower.isOutdated(one, now)))
+                .handle((snapshot, timeout) -> null);
+    }
+
     /** Whether overrides survive a re-registration. They do not until all members support feature level 2. */
     public boolean separatesOverrides() {
         return writer.separatesOverrides();
@@ -486,6 +511,32 @@ public final class Registry {
     /** A snapshot's instances by node, with the cluster's current members. */
     public Catalog catalog(RegistrySnapshot snapshot) {
         return new Catalog(snapshot, memberNodes.list());
+    }
+
+    /** The catalog as this member knows it now; without instances while they are not loaded. It is not filtered. */
+    public Catalog localCatalog() {
+        return catalog(cache.latest());
+    }
+
+    /** The revision since which a service and the records of its nodes have not changed. */
+    public CompletionStage<Long> lastChange(CurrentSnapshot now, ServiceKey key) {
+        RegistrySnapshot snapshot = now.snapshot;
+        Service service = snapshot.find(key);
+        long known = service == null ? 0 : service.lastChange();
+        // Only the store knows of the removals before this member loaded the registry.
+        CompletionStage<Long> own = known != 0
+                ? CompletableFuture.completedFuture(known)
+                : replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> {
+                    long stored = store.lastChange(List.of(key.range()));
+                    if (service != null && stored <= snapshot.revision()) {
+                        service.setLastChange(Math.max(1, stored));
+                    }
+                    return Math.min(stored, snapshot.revision());
+                });
+        return own.thenApply(
+                revision -> service == null || snapshot.catalogRevisions().nodes() <= revision
+                        ? revision
+                        : Math.max(revision, service.lastNodeChange(snapshot)));
     }
 
     /** The address of this member's node; null until it has published its name. */

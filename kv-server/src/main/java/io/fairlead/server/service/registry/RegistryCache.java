@@ -276,6 +276,7 @@ final class RegistryCache implements WatchListener {
         RegisteredInstance before = builder.remove(key, keyValue.getModRevision());
         RegisteredInstance parsed = isDeleted ? null : InstanceLoader.readOrSkip(key, keyValue);
         RegisteredInstance after = parsed == null ? null : builder.add(key, parsed);
+        builder.noteChange(key, keyValue.getModRevision(), before, after);
         selfPreservation.adjustLeaseCount(leaseCount(after) - leaseCount(before));
         if (before == null && after != null) {
             selfPreservation.onRegistered(after.instance());

@@ -21,8 +21,10 @@ public final class RegistryLimits {
     static final Limit FURTHER_CHECKS =
             GROUP.number("registry_further_checks", "Number of additional health checks of an instance", 7, "");
 
-    static final Limit CHECKS =
+    /** The checks in one record. */
+    public static final Limit CHECKS =
             GROUP.number("registry_checks", "Number of health checks of an instance or a node", 64, "");
+
     static final Limit CHECK_OUTPUT = GROUP.number(
             "registry_check_output_length", "Length of a check's output", 4096, "characters", "The rest is cut off.");
     static final Limit CHECK_REQUEST = GROUP.number(

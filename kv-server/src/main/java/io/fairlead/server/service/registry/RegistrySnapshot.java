@@ -24,12 +24,13 @@ public final class RegistrySnapshot {
     /** A change copies only the shards of the services that it concerns. */
     private static final int SHARDS = 128;
 
-    static final RegistrySnapshot EMPTY =
-            new RegistrySnapshot(0, Collections.nCopies(SHARDS, ServiceShard.EMPTY), TermIndex.EMPTY, 0, null);
+    static final RegistrySnapshot EMPTY = new RegistrySnapshot(
+            0, Collections.nCopies(SHARDS, ServiceShard.EMPTY), TermIndex.EMPTY, CatalogRevisions.at(0), 0, null);
 
     private final long revision;
     private final List<ServiceShard> shards;
     private final TermIndex terms;
+    private final CatalogRevisions catalogRevisions;
     private final long heapBytes;
     private final @Nullable Filter filter;
 
@@ -53,10 +54,16 @@ public final class RegistrySnapshot {
     }
 
     private RegistrySnapshot(
-            long revision, List<ServiceShard> shards, TermIndex terms, long heapBytes, @Nullable Filter filter) {
+            long revision,
+            List<ServiceShard> shards,
+            TermIndex terms,
+            CatalogRevisions catalogRevisions,
+            long heapBytes,
+            @Nullable Filter filter) {
         this.revision = revision;
         this.shards = shards;
         this.terms = terms;
+        this.catalogRevisions = catalogRevisions;
         this.heapBytes = heapBytes;
         this.filter = filter;
     }
@@ -93,6 +100,11 @@ public final class RegistrySnapshot {
     /** The revision that this snapshot reflects. */
     public long revision() {
         return revision;
+    }
+
+    /** Since when the parts of the catalog have not changed. */
+    public CatalogRevisions catalogRevisions() {
+        return catalogRevisions;
     }
 
     /** The approximate time of the store's last restore, in epoch milliseconds; 0 if it was never restored. */
@@ -179,7 +191,8 @@ public final class RegistrySnapshot {
     public RegistrySnapshot readableBy(Rights rights, KeyRange range) {
         return rights.mayRead(range)
                 ? this
-                : new RegistrySnapshot(revision, shards, terms, heapBytes, new Filter(this, rights, range));
+                : new RegistrySnapshot(
+                        revision, shards, terms, catalogRevisions, heapBytes, new Filter(this, rights, range));
     }
 
     /** The snapshot that this is a view of, for shared indexes whose results are filtered again. */
@@ -208,6 +221,8 @@ public final class RegistrySnapshot {
         private final RegistrySnapshot before;
         private final TermIndex.Builder terms;
         private final Map<ServiceKey, Changes> modified = new HashMap<>();
+        private final Map<ServiceKey, Long> lastChanges = new HashMap<>();
+        private CatalogRevisions catalogRevisions;
         private long revision;
         private long heapBytes;
         private long replacedBytes;
@@ -220,6 +235,7 @@ public final class RegistrySnapshot {
             this.before = before;
             terms = new TermIndex.Builder(before.terms);
             revision = before.revision;
+            catalogRevisions = before.catalogRevisions;
             heapBytes = before.heapBytes;
         }
 
@@ -265,8 +281,16 @@ public final class RegistrySnapshot {
             return old;
         }
 
-        /** Records that there are no other changes up to this revision. */
+        /** Records when an instance was replaced; null is no instance. */
+        void noteChange(
+                InstanceKey key, long atRevision, @Nullable RegisteredInstance old, @Nullable RegisteredInstance now) {
+            lastChanges.put(ServiceKey.of(key), atRevision);
+            catalogRevisions = catalogRevisions.after(atRevision, old, now, before);
+        }
+
+        /** Records that there are no other changes up to this revision, at which the instances were loaded. */
         void advanceTo(long atRevision) {
+            catalogRevisions = CatalogRevisions.at(atRevision);
             revision = Math.max(revision, atRevision);
         }
 
@@ -285,6 +309,7 @@ public final class RegistrySnapshot {
             long bytes = heapBytes;
             for (Changes changes : modified.values()) {
                 Service service = changes.before.with(changes.byId);
+                service.setLastChange(lastChanges.getOrDefault(service.key(), 0L));
                 copiedBytes +=
                         (long) REFERENCE_BYTES * changes.before.instances().size();
                 Map<ServiceKey, Service> shard = copies.computeIfAbsent(shardOf(service.key()), this::copyOfShard);
@@ -298,7 +323,7 @@ public final class RegistrySnapshot {
             }
             List<ServiceShard> shards = new ArrayList<>(before.shards);
             copies.forEach((index, copy) -> shards.set(index, shards.get(index).with(copy)));
-            return new RegistrySnapshot(revision, shards, terms.build(), bytes, null);
+            return new RegistrySnapshot(revision, shards, terms.build(), catalogRevisions, bytes, null);
         }
 
         private Map<ServiceKey, Service> copyOfShard(int index) {

@@ -9,12 +9,21 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** A service and its instances at one revision. A service exists only while it has instances. Immutable. */
+/** A service and its instances at one revision. A service exists only while it has instances. Immutable, apart from
+ * what it remembers of its own history. */
 public final class Service {
     private final ServiceKey key;
 
     /** Sorted by id. */
     private final RegisteredInstance[] instances;
+
+    /** The revision of the last change, including removals; 0 until it is known. */
+    private volatile long lastChange;
+
+    /** Remembers {@link #lastNodeChange}, because it visits every instance. */
+    private volatile @Nullable NodeChange nodeChange;
+
+    private record NodeChange(long nodesRevision, long revision) {}
 
     Service(ServiceKey key, Collection<RegisteredInstance> sortedById) {
         this.key = key;
@@ -40,6 +49,29 @@ public final class Service {
     public @Nullable RegisteredInstance find(String id) {
         int index = indexOf(id);
         return index < 0 ? null : instances[index];
+    }
+
+    long lastChange() {
+        return lastChange;
+    }
+
+    void setLastChange(long revision) {
+        lastChange = revision;
+    }
+
+    /** The revision of the newest record among the nodes of the instances, in a snapshot that has this service. */
+    long lastNodeChange(RegistrySnapshot snapshot) {
+        NodeChange known = nodeChange;
+        if (known == null || known.nodesRevision != snapshot.catalogRevisions().nodes()) {
+            long revision = 0;
+            for (RegisteredInstance one : instances) {
+                RegisteredInstance record = snapshot.nodeRecord(one.instance().nodeName());
+                revision = Math.max(revision, record == null ? 0 : record.revision());
+            }
+            known = new NodeChange(snapshot.catalogRevisions().nodes(), revision);
+            nodeChange = known;
+        }
+        return known.revision;
     }
 
     /** The position of an id, with the convention of {@link Arrays#binarySearch(int[], int)}. */

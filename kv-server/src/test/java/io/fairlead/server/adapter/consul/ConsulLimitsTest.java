@@ -137,7 +137,7 @@ class ConsulLimitsTest {
     }
 
     @Test
-    void a_toml_tree_and_the_index_of_service_ids_need_memory_from_the_budget() {
+    void a_toml_tree_needs_memory_from_the_budget_but_a_heartbeat_does_not() {
         http.send("PUT", "/v1/agent/service/register", "{\"Name\":\"indexed\",\"Check\":{\"TTL\":\"1h\"}}");
         MemoryBudget.Account full = fillBudget();
         try (full) {
@@ -148,8 +148,6 @@ class ConsulLimitsTest {
             assertThat(http.send("PUT", "/v1/agent/check/pass/service:indexed").status())
                     .isEqualTo(200);
         }
-        http.send("PUT", "/v1/agent/check/pass/unknown");
-        assertThat(memory.bytes(MemoryBudget.Use.CACHES)).isPositive();
     }
 
     @Test
@@ -183,7 +181,7 @@ class ConsulLimitsTest {
         for (int i = 0; i < values.size(); i++) {
             String value = values.get(i);
             Map<String, String> extras =
-                    Map.of(ConsulMetadata.TAGS, value, "consul.checks", value, ConsulMetadata.ADDRESSES, value);
+                    Map.of("consul.tags", value, "consul.checks", value, ConsulMetadata.ADDRESSES, value);
             assertThat(http.send(
                                     "PUT",
                                     "/registry/v1/services/odd/instances/" + i,

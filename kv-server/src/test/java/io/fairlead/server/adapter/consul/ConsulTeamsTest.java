@@ -185,10 +185,11 @@ class ConsulTeamsTest {
     void catalog_lists_are_filtered_even_if_a_response_is_cached() {
         register(as("b"), "b-secret", "b-secret");
         register(teams.root(), "public-web", "public-web");
+        String node = ok(get(as("a"), "/v1/agent/self")).at("/Config/NodeName").asText();
         for (String list : List.of(
                 "catalog/services",
                 "catalog/service/b-secret",
-                "catalog/node/127.0.0.1",
+                "catalog/node/" + node,
                 "health/service/b-secret",
                 "health/state/any",
                 "agent/services",

@@ -1,0 +1,293 @@
+package io.fairlead.server.adapter.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.fairlead.kv.KvError;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.replica.RefusedException;
+import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.registry.CatalogChecks;
+import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.CheckStatus;
+import io.fairlead.server.service.registry.ConsulAttributes;
+import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceBuilder;
+import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.Node;
+import io.fairlead.server.service.registry.NodeLink;
+import io.fairlead.server.service.registry.Overrides;
+import io.fairlead.server.service.registry.RegisteredInstance;
+import io.fairlead.server.service.registry.RegistryEdit;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Consul's rules for changing nodes, services and checks, within one atomic edit of the registry. The agent, catalog and
+ * transaction endpoints share them.
+ *
+ * <p><b>Threads:</b> that of the edit.
+ */
+final class CatalogChanges {
+    /** Longer keys are abbreviated, so that an ID and a node name that are each valid are valid together. */
+    private static final int MAX_READABLE_KEY = 512;
+
+    private final RegistryEdit edit;
+    private final boolean hasNodes;
+
+    /**
+     * Starts the changes.
+     *
+     * @param hasNodes false below feature level 2
+     */
+    CatalogChanges(RegistryEdit edit, boolean hasNodes) {
+        this.edit = edit;
+        this.hasNodes = hasNodes;
+    }
+
+    RegistryEdit edit() {
+        return edit;
+    }
+
+    Catalog catalog() {
+        return edit.catalog();
+    }
+
+    boolean hasNodes() {
+        return hasNodes;
+    }
+
+    // ------------------------------------------------------------------------------------------------ nodes
+
+    /** A node's record, or one that would change nothing about the node. */
+    Instance recordOf(Node node) {
+        requireNodes();
+        Instance stored = edit.get(InstanceKey.ofNode(node.name()));
+        return stored == null ? node.toRecord() : stored;
+    }
+
+    /** Makes the edit fail if the node's record is written in the meantime. */
+    void dependOnNode(String name) {
+        var unused = edit.get(InstanceKey.ofNode(name));
+    }
+
+    void requireNodes() {
+        if (!hasNodes) {
+            throw RefusedException.of(
+                    KvError.NOT_CAPABLE,
+                    "a node's ID, metadata, tagged addresses, checks and maintenance mode, and transactions on the catalog,"
+                            + " need feature level 2; upgrade all members");
+        }
+    }
+
+    /** Creates a node or replaces its description. A node with the same ID and another name is removed, as in Consul. */
+    Node putNode(NodeDefinition wanted) {
+        requireNodes();
+        InstanceKey key = InstanceKey.ofNode(wanted.name());
+        Node old = catalog().node(wanted.name());
+        if (!wanted.id().isEmpty() && edit.mayWrite(key)) {
+            requireNameIsFree(wanted, old);
+            Node renamed = catalog().nodeWithId(wanted.id());
+            if (renamed != null && !renamed.isNamed(wanted.name())) {
+                edit.removeNode(renamed.name(), "its node was renamed");
+            }
+        }
+        Node base = old == null ? new Node(wanted.name(), wanted.address(), false, null, 0) : old;
+        edit.change(
+                base.toRecord(
+                        wanted.name(), wanted.address(), wanted.id(), wanted.taggedAddresses(), wanted.metadata()),
+                "node updated");
+        return requireNonNull(catalog().node(wanted.name()));
+    }
+
+    /** A live node keeps its name. The ID that a host has until it gets a record reserves nothing. */
+    private void requireNameIsFree(NodeDefinition wanted, @Nullable Node old) {
+        if (old == null || old.id().isEmpty() || old.id().equals(wanted.id())) {
+            return;
+        }
+        Check liveness = catalog().findCheck(old.name(), CatalogChecks.SERF_HEALTH);
+        boolean isDerived =
+                old.id().equals(Node.ofHost(old.name(), old.address()).id());
+        boolean isMember = catalog().members().stream().anyMatch(member -> member.isNamed(old.name()));
+        if (liveness != null && liveness.status() != CheckStatus.CRITICAL && (isMember || !isDerived)) {
+            throw new WebException(
+                    500,
+                    "failed inserting node: Error while renaming Node ID: \"" + wanted.id() + "\": Node name "
+                            + wanted.name() + " is reserved by node " + old.id() + " with name " + old.name() + " ("
+                            + old.address() + ")");
+        }
+    }
+
+    // ------------------------------------------------------------------------------------------------ services
+
+    /**
+     * Registers a service. It replaces the one with its ID on the node, whatever that one's name.
+     *
+     * @param keepsChecks whether the previous checks stay, apart from those with the ID of a new one
+     */
+    InstanceKey putService(NodeScope scope, ServiceDefinition service, List<Check> checks, boolean keepsChecks) {
+        List<Instance> replaced = scope.withServiceId(catalog(), service.id())
+                .sorted(NodeScope.precedence(edit.rights()))
+                .map(RegisteredInstance::instance)
+                .filter(old -> isReplaced(old, scope, service))
+                .toList();
+        InstanceKey plain = InstanceKey.of(service.name(), service.id());
+        Instance same = replaced.stream()
+                .filter(old -> old.key().service().equals(plain.service()))
+                .findFirst()
+                .orElse(null);
+        InstanceKey key = same != null ? same.key() : freeKey(plain, scope);
+        Instance previous = same != null || replaced.isEmpty() ? same : replaced.get(0);
+
+        Map<String, Check> allChecks = new LinkedHashMap<>();
+        Map<String, String> extras = new HashMap<>(service.extras());
+        if (previous != null && keepsChecks && previous.check() == null) {
+            List<Check> kept = same == null ? edit.completeChecks(previous.key()) : previous.checks();
+            kept.forEach(check -> allChecks.put(check.id(), check));
+            extras.putAll(ConsulMetadata.checkDescriptions(previous));
+        }
+        for (Check check : checks) {
+            allChecks.put(check.id(), check);
+            extras.remove(ConsulMetadata.descriptionKey(check.id()));
+        }
+        if (!scope.linksInstances() && !scope.isAgent()) {
+            extras.put(ConsulAttributes.NODE, scope.node().name());
+        }
+        // An address that the node's record does not have is the service's own.
+        boolean inherits = service.address().isEmpty()
+                && (scope.isAgent() || scope.address().equals(scope.node().address()));
+        Instance instance = new InstanceBuilder()
+                .service(service.name())
+                .id(key.id())
+                .host(service.address().isEmpty() ? scope.address() : service.address())
+                .port(service.port())
+                .weight(service.weight())
+                .metadata(service.metadata())
+                .extras(extras)
+                .node(scope.linksInstances() ? link(scope, previous, key, service, inherits) : null)
+                .overrides(previous == null ? Overrides.NONE : previous.overridesOrNone())
+                .checks(List.copyOf(allChecks.values()))
+                .build();
+        replaced.stream()
+                .filter(old -> !old.key().equals(key))
+                .forEach(old -> edit.remove(old.key(), "its ID was registered for the service " + service.name()));
+        checks.forEach(check -> releaseCheckId(scope, check.id(), key));
+        edit.register(instance);
+        return key;
+    }
+
+    private static NodeLink link(
+            NodeScope scope,
+            @Nullable Instance previous,
+            InstanceKey key,
+            ServiceDefinition service,
+            boolean inherits) {
+        // A service that is changed through the catalog still belongs to the host that registered it.
+        NodeLink old = previous == null ? null : previous.node();
+        boolean keepsHost = old != null && old.byAgent() && !scope.isAgent();
+        return new NodeLink(
+                scope.node().name(),
+                old != null && keepsHost ? old.address() : scope.address(),
+                key.id().equals(service.id()) ? "" : service.id(),
+                scope.isAgent() || keepsHost,
+                inherits);
+    }
+
+    /** An instance without a node may be another host's, so it is replaced only if it is probably the same. */
+    private boolean isReplaced(Instance old, NodeScope scope, ServiceDefinition service) {
+        boolean hasSameName = old.key().service().equals(Node.folded(service.name()));
+        if (!hasSameName && !edit.mayWrite(old.key())) {
+            return false;
+        }
+        if (old.node() != null) {
+            return true;
+        }
+        boolean namesNode = old.extras().containsKey(ConsulAttributes.NODE);
+        boolean isHere = scope.node().isNamed(old.nodeName())
+                || (!namesNode && old.host().equals(service.address().isEmpty() ? scope.address() : service.address()));
+        return hasSameName ? isHere || (scope.isAgent() && !namesNode) : isHere && NodeScope.isOfConsul(old);
+    }
+
+    /** The plain ID while it is free, so that other protocols see the ID that the client gave. */
+    private InstanceKey freeKey(InstanceKey plain, NodeScope scope) {
+        InstanceKey key = plain;
+        for (int attempt = 1; scope.linksInstances() && edit.get(key) != null; attempt++) {
+            String id = plain.id() + "@" + scope.node().name() + (attempt == 1 ? "" : "-" + attempt);
+            key = InstanceKey.of(
+                    plain.service(),
+                    id.length() <= MAX_READABLE_KEY
+                            ? id
+                            : UUID.nameUUIDFromBytes(id.getBytes(UTF_8)).toString());
+        }
+        return key;
+    }
+
+    // ------------------------------------------------------------------------------------------------ checks
+
+    /**
+     * Adds a check to an instance or a node's record, or replaces the one with its ID.
+     *
+     * @param description see {@link CatalogCheck#description}
+     */
+    void putCheck(NodeScope scope, Instance holder, Check check, String description) {
+        releaseCheckId(scope, check.id(), holder.key());
+        Check old = holder.findCheck(check.id());
+        Instance changed = holder.withCheck(old == null ? check : check.replacing(old));
+        edit.change(
+                withExtra(changed, ConsulMetadata.descriptionKey(check.id()), description),
+                "check '" + check.id() + "' " + (old == null ? "registered" : "updated"));
+    }
+
+    /** A check ID is unique on its node, but a team cannot take one from another team. */
+    private void releaseCheckId(NodeScope scope, String id, InstanceKey newHolder) {
+        scope.withCheckId(catalog(), id)
+                .map(RegisteredInstance::instance)
+                .filter(other -> other.node() != null || other.key().isNode())
+                .filter(other -> !other.key().equals(newHolder) && edit.mayWrite(other.key()))
+                .toList()
+                .forEach(other -> removeCheck(other, id));
+    }
+
+    /** Removes a check. Removing the one that stands for maintenance mode ends that mode. */
+    void removeCheck(Instance holder, String id) {
+        Check check = CatalogChecks.stored(holder, id);
+        if (check == null && id.equals(CatalogChecks.maintenanceId(holder))) {
+            endMaintenance(holder);
+            return;
+        }
+        Instance changed = check == null ? holder : holder.withoutCheck(check.id());
+        edit.change(withExtra(changed, ConsulMetadata.descriptionKey(id), ""), "check '" + id + "' removed");
+    }
+
+    /** Members at feature level 1 read the reason only from the instance's extras. */
+    void startMaintenance(Instance holder, String reason) {
+        edit.change(
+                holder.override() == InstanceStatus.OUT_OF_SERVICE
+                        ? holder
+                        : withExtra(holder, ConsulAttributes.MAINTENANCE, hasNodes ? "" : reason)
+                                .withOverrides(set -> set.withStatus(InstanceStatus.OUT_OF_SERVICE, reason)),
+                "maintenance: " + reason);
+    }
+
+    void endMaintenance(Instance holder) {
+        edit.change(
+                withExtra(holder.undrained(), ConsulAttributes.MAINTENANCE, "")
+                        .withOverrides(set -> set.withStatus(null)),
+                "maintenance mode disabled");
+    }
+
+    private static Instance withExtra(Instance instance, String name, String value) {
+        Map<String, String> extras = new HashMap<>(instance.extras());
+        if (value.isEmpty()) {
+            extras.remove(name);
+        } else {
+            extras.put(name, value);
+        }
+        return instance.toBuilder().extras(extras).build();
+    }
+}

@@ -1,0 +1,203 @@
+package io.fairlead.server.adapter.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
+import io.fairlead.server.adapter.consul.CatalogResponseCache.Document;
+import io.fairlead.server.adapter.shared.WaitGuard.Scope;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebHandler;
+import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.registry.CatalogRevisions;
+import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.Node;
+import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.ServiceKey;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the reads of the catalog as blocking queries. Identical queries share one cached response, and each caller gets
+ * only what it may read.
+ *
+ * <p><b>Threads:</b> any.
+ */
+final class CatalogQueries {
+    private static final KeyRange NODES = InstanceKey.ofNodes("", true);
+
+    private final Replica replica;
+    private final Registry registry;
+    private final BlockingQueries blockingQueries;
+    private final CallingHosts hosts;
+    private final CatalogResponseCache cache;
+
+    /**
+     * What a response is rendered from.
+     *
+     * @param catalog what the caller may read
+     * @param host the calling host; a renderer may use it only as its {@link Audience} says
+     */
+    record View(WebRequest request, Catalog catalog, Rights rights, NodeScope host) {
+        /** A node by its name or ID. The caller's own always exists, as the node of its agent would. */
+        @Nullable
+        Node node(String nameOrId) {
+            Node node = catalog.node(nameOrId);
+            if (node == null && host.node().isNamed(nameOrId)) {
+                return Node.ofHost(host.node().name(), host.address());
+            }
+            Node withId = node == null ? catalog.nodeWithId(nameOrId) : null;
+            return withId == null ? node : catalog.node(withId.name());
+        }
+    }
+
+    /** Which callers with the same permissions can share a response. */
+    enum Audience {
+        /** All, unless they ask for the nodes near their own. */
+        ALL,
+        /** All whose own node is in the catalog, unless their permissions decide which instance an ID stands for. */
+        KNOWN_HOSTS,
+        /** Those on one host. */
+        HOST
+    }
+
+    CatalogQueries(Replica replica, Registry registry, BlockingQueries blockingQueries, CallingHosts hosts) {
+        this.replica = replica;
+        this.registry = registry;
+        this.blockingQueries = blockingQueries;
+        this.hosts = hosts;
+        this.cache = new CatalogResponseCache(replica.memory());
+    }
+
+    /** The path parameter {@code name}. */
+    static String requireName(WebRequest request, String what) {
+        String name = request.parameter("name");
+        if (name.isEmpty()) {
+            throw new WebException(400, "Missing " + what);
+        }
+        return name;
+    }
+
+    /** A query that can depend on the whole catalog. */
+    WebHandler ofCatalog(Audience audience, Function<View, Document> renderer) {
+        return ofCatalog(audience, CatalogRevisions::any, renderer);
+    }
+
+    /** A query that depends only on a part of the catalog. */
+    WebHandler ofCatalog(Audience audience, ToLongFunction<CatalogRevisions> part, Function<View, Document> renderer) {
+        return request -> blockingQueries.respond(
+                request, scopeOf(Catalog.INSTANCES), Length.LONG, reader(request, null, audience, part, renderer));
+    }
+
+    /** A query that depends on the service in the path parameter {@code name}, and on its nodes. */
+    WebHandler ofService(Function<View, Document> renderer) {
+        return request -> {
+            String name = requireName(request, "service name");
+            KeyRange range = ServiceKey.of(name).range();
+            // As in Consul, a forbidden service looks empty. This check only records the refusal in the audit log.
+            var unused = replica.require(
+                    request.caller(), new Need.OnRange(range, (rights, attached) -> rights.mayReadAny(range)));
+            return blockingQueries.respond(
+                    request,
+                    scopeOf(range),
+                    Length.LONG,
+                    reader(request, name, Audience.ALL, CatalogRevisions::any, renderer));
+        };
+    }
+
+    /** Responds when the response for the calling host meets a condition, or on timeout. */
+    CompletionStage<WebResponse> respondWhen(
+            WebRequest request, Function<View, Document> renderer, Predicate<WebResponse> condition) {
+        return blockingQueries.respondWhen(
+                request,
+                scopeOf(Catalog.INSTANCES),
+                reader(request, null, Audience.HOST, CatalogRevisions::any, renderer),
+                condition);
+    }
+
+    private static Scope scopeOf(KeyRange range) {
+        return new Scope(range, rights -> {
+            List<KeyRange> instances = rights.readable(range);
+            return instances.isEmpty() && !rights.mayReadAny(NODES)
+                    ? instances
+                    : Stream.concat(Stream.of(NODES), instances.stream()).toList();
+        });
+    }
+
+    private BlockingQueries.Reader reader(
+            WebRequest request,
+            @Nullable String service,
+            Audience audience,
+            ToLongFunction<CatalogRevisions> part,
+            Function<View, Document> renderer) {
+        KeyRange range =
+                service == null ? Catalog.INSTANCES : ServiceKey.of(service).range();
+        return (caller, freshness) -> registry.currentSnapshot(caller, range, freshness)
+                .thenCompose(now -> {
+                    Rights rights = replica.rights(caller);
+                    CatalogRevisions revisions = now.snapshot().catalogRevisions();
+                    // The members have the service "consul" without instances in the store.
+                    CompletionStage<Long> index =
+                            !rights.mayRead(range) || Catalog.MEMBER_SERVICE.equalsIgnoreCase(service)
+                                    ? completedFuture(revisions.any())
+                                    : service == null
+                                            ? completedFuture(part.applyAsLong(revisions))
+                                            : registry.lastChange(now, ServiceKey.of(service));
+                    return index.thenApply(since -> new BlockingQueries.Result(
+                            () -> render(
+                                    request,
+                                    registry.catalog(now.snapshot()),
+                                    rights,
+                                    since,
+                                    service,
+                                    audience,
+                                    renderer),
+                            since,
+                            now.storeRevision(),
+                            0,
+                            rights));
+                });
+    }
+
+    private CompletionStage<WebResponse> render(
+            WebRequest request,
+            Catalog all,
+            Rights rights,
+            long index,
+            @Nullable String service,
+            Audience audience,
+            Function<View, Document> renderer) {
+        KeyRange range =
+                service == null ? Catalog.INSTANCES : ServiceKey.of(service).range();
+        boolean isFiltered = !rights.mayRead(range);
+        NodeScope host = hosts.of(request, all);
+        View view =
+                new View(request, new Catalog(all.snapshot().readableBy(rights, range), all.members()), rights, host);
+        boolean isPersonal = isFiltered || (audience != Audience.ALL && NodeScope.mayWriteOnlySome(rights));
+        boolean dependsOnHost = audience == Audience.HOST
+                || "_agent".equals(request.query().get("near"))
+                || (audience == Audience.KNOWN_HOSTS
+                        && (isFiltered || !all.hasNode(host.node().name())));
+        // Members come and go without a new revision.
+        String variant = (isPersonal ? rights.revision() + " " + rights.user() : "") + "\n"
+                + (dependsOnHost ? host.node().name() + " " + host.address() + " " + host.linksInstances() : "") + "\n"
+                + all.members().hashCode();
+        return cache.get(
+                        request,
+                        index,
+                        variant,
+                        () -> service == null ? all.snapshot().records() : all.instances(service),
+                        () -> renderer.apply(view))
+                .thenApply(response -> ConsulResponses.markFiltered(isFiltered, rights, response));
+    }
+}

@@ -1,0 +1,145 @@
+package io.fairlead.server.adapter.consul;
+
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.Node;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code /catalog/register} and {@code /catalog/deregister}, with which a client describes any node. */
+final class CatalogWriteRoutes {
+    static final String REMOVAL_REASON = "removed from the catalog";
+
+    private final CatalogWriter writer;
+
+    CatalogWriteRoutes(CatalogWriter writer) {
+        this.writer = writer;
+    }
+
+    void addTo(ConsulRouter routes) {
+        routes.addJson("PUT", "/catalog/register", this::register)
+                .addJson("PUT", "/catalog/deregister", this::deregister);
+    }
+
+    private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
+        NodeDefinition node = NodeDefinition.parse(body, "NodeMeta");
+        boolean skipsNode = body.get("SkipNodeUpdate").asBoolean();
+        if (node.address().isEmpty() && !skipsNode) {
+            throw new WebException(500, "Must provide address if SkipNodeUpdate is not set");
+        }
+        ServiceDefinition service =
+                UnsupportedInput.isEmpty(body.get("Service")) ? null : ServiceDefinition.ofCatalog(body.get("Service"));
+        List<JsonBody> definitions = Stream.concat(body.get("Checks").elements().stream(), Stream.of(body.get("Check")))
+                .filter(check -> !UnsupportedInput.isEmpty(check))
+                .toList();
+        ConsulResponses.check(ConsulLimits.OPERATIONS, definitions.size());
+        for (JsonBody check : definitions) {
+            String named = check.get("Node").textOr(node.name());
+            if (!named.equalsIgnoreCase(node.name())) {
+                throw new WebException(500, "check node \"" + named + "\" does not match node \"" + node.name() + "\"");
+            }
+        }
+        List<CatalogCheck> checks =
+                definitions.stream().map(CatalogCheck::parse).toList();
+        Length length = node.id().isEmpty() && checks.size() <= 2 ? Length.SHORT : Length.LONG;
+        return writer.write(request.caller(), node.name(), length, changes -> {
+                    NodeScope scope = place(changes, node, skipsNode, service, !checks.isEmpty());
+                    if (service != null) {
+                        changes.putService(scope, service, List.of(), true);
+                    }
+                    for (CatalogCheck check : checks) {
+                        Instance holder = holderOf(request.caller(), writer, changes, scope, check);
+                        if (holder == null) {
+                            throw new WebException(
+                                    500,
+                                    "failed inserting check: Missing service registration on node \"" + node.name()
+                                            + "\"");
+                        }
+                        changes.putCheck(scope, holder, check.check(), check.description());
+                    }
+                })
+                .thenApply(any -> ConsulResponses.ofBoolean(true));
+    }
+
+    /**
+     * Writes the node if the request needs that, or the caller may. A caller with permission only on a service names
+     * the node and its address for that service alone.
+     */
+    private static NodeScope place(
+            CatalogChanges changes,
+            NodeDefinition given,
+            boolean skipsNode,
+            @Nullable ServiceDefinition service,
+            boolean hasChecks) {
+        Node old = changes.catalog().node(given.name());
+        NodeDefinition wanted = !given.address().isEmpty()
+                ? given
+                : given.withAddress(
+                        old != null
+                                ? old.address()
+                                : service == null || service.address().isEmpty() ? given.name() : service.address());
+        boolean isKept = old != null && (skipsNode || (old.record() != null && wanted.describes(old)));
+        boolean isOptional = (service != null || hasChecks) && (isKept || !wanted.needsRecord());
+        boolean mayWrite = changes.hasNodes() && changes.edit().mayWrite(InstanceKey.ofNode(wanted.name()));
+        if (old != null && isKept && (isOptional || mayWrite)) {
+            String address = old.record() == null ? wanted.address() : old.address();
+            return scope(changes, old.record() == null ? unrecorded(old.name(), address) : old, address);
+        }
+        if (isOptional && !mayWrite) {
+            return scope(
+                    changes,
+                    old == null || old.record() == null ? unrecorded(wanted.name(), wanted.address()) : old,
+                    wanted.address());
+        }
+        return scope(changes, changes.putNode(wanted), wanted.address());
+    }
+
+    private static Node unrecorded(String name, String address) {
+        return new Node(name, address, false, null, 0);
+    }
+
+    private static NodeScope scope(CatalogChanges changes, Node node, String address) {
+        return new NodeScope(node, address, false, changes.hasNodes());
+    }
+
+    /** The record that a check belongs to; null if its service is unknown. */
+    static @Nullable Instance holderOf(
+            Caller caller, CatalogWriter writer, CatalogChanges changes, NodeScope scope, CatalogCheck check) {
+        if (check.serviceId().isEmpty()) {
+            Node known = changes.catalog().node(scope.node().name());
+            return changes.recordOf(known == null ? scope.node() : known);
+        }
+        return writer.choose(caller, changes.edit().rights(), scope.withServiceId(changes.catalog(), check.serviceId()))
+                .orElse(null);
+    }
+
+    private CompletionStage<WebResponse> deregister(WebRequest request, JsonBody body) {
+        String node = NodeDefinition.nameIn(body);
+        String serviceId = body.get("ServiceID").text();
+        String checkId = body.get("CheckID").text();
+        Caller caller = request.caller();
+        return writer.write(caller, node, Length.LONG, changes -> {
+                    NodeScope scope = NodeScope.ofName(node, changes.hasNodes());
+                    if (!serviceId.isEmpty()) {
+                        writer.choose(
+                                        caller,
+                                        changes.edit().rights(),
+                                        scope.withServiceId(changes.catalog(), serviceId))
+                                .ifPresent(found -> changes.edit().remove(found.key(), REMOVAL_REASON));
+                    } else if (!checkId.isEmpty()) {
+                        writer.choose(caller, changes.edit().rights(), scope.withCheckId(changes.catalog(), checkId))
+                                .ifPresent(found -> changes.removeCheck(found, checkId));
+                    } else {
+                        changes.edit().removeNode(node, "its node was " + REMOVAL_REASON);
+                    }
+                })
+                .thenApply(any -> ConsulResponses.ofBoolean(true));
+    }
+}

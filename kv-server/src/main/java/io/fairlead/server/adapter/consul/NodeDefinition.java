@@ -1,0 +1,61 @@
+package io.fairlead.server.adapter.consul;
+
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.service.registry.Node;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * A node as a catalog request describes it.
+ *
+ * @param id a UUID, or empty
+ */
+record NodeDefinition(
+        String name, String id, String address, Map<String, String> taggedAddresses, Map<String, String> metadata) {
+    private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    private static final int UUID_LENGTH = 36;
+
+    /** Parses a node. Consul reports these errors with status 500. */
+    static NodeDefinition parse(JsonBody body, String metadataField) {
+        String id = body.get("ID").text().toLowerCase(Locale.ROOT);
+        if (!id.isEmpty() && !UUID.matcher(id).matches()) {
+            throw new WebException(
+                    500,
+                    "Bad node ID: "
+                            + (id.length() == UUID_LENGTH
+                                    ? "uuid is improperly formatted"
+                                    : "uuid string is wrong length"));
+        }
+        return new NodeDefinition(
+                nameIn(body),
+                id,
+                body.get("Address").text(),
+                body.get("TaggedAddresses").asStringMap(),
+                body.get(metadataField).asStringMap());
+    }
+
+    static String nameIn(JsonBody body) {
+        String name = body.get("Node").text();
+        if (name.isBlank()) {
+            throw new WebException(500, "Must provide node");
+        }
+        return name;
+    }
+
+    /** Whether there is anything that only a node's record can hold. */
+    boolean needsRecord() {
+        return !id.isEmpty() || !taggedAddresses.isEmpty() || !metadata.isEmpty();
+    }
+
+    boolean describes(Node node) {
+        return id.equals(node.id())
+                && address.equals(node.address())
+                && taggedAddresses.equals(node.taggedAddresses())
+                && metadata.equals(node.metadata());
+    }
+
+    NodeDefinition withAddress(String other) {
+        return new NodeDefinition(name, id, other, taggedAddresses, metadata);
+    }
+}

@@ -1,0 +1,113 @@
+package io.fairlead.server.adapter.consul;
+
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.service.registry.Check;
+import io.fairlead.server.service.registry.ConsulAttributes;
+import io.fairlead.server.service.registry.RegistryLimits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A service as a client registers it.
+ *
+ * @param id unique on its node
+ * @param address empty for that of its node
+ * @param extras the attributes that the registry has no field for
+ */
+record ServiceDefinition(
+        String name,
+        String id,
+        String address,
+        int port,
+        int weight,
+        Map<String, String> metadata,
+        Map<String, String> extras) {
+    private static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "[::]");
+    private static final Set<String> AGENT_FIELDS = UnsupportedInput.normalized(
+            "ID Name Service Tags Address TaggedAddresses Meta Port Weights EnableTagOverride Check Checks Token"
+                    + " Namespace Partition");
+
+    /** Parses the body of an agent's registration, apart from its checks. */
+    static ServiceDefinition ofAgent(JsonBody body) {
+        UnsupportedInput.refuseOthers(body, AGENT_FIELDS);
+        String name = body.get("Name").textOr(body.get("Service").text());
+        if (name.isEmpty()) {
+            throw new WebException(400, "Missing service name");
+        }
+        if (ANY_ADDRESS.contains(body.get("Address").text())) {
+            throw new WebException(400, "Invalid service address");
+        }
+        return parse(body, name);
+    }
+
+    /** Parses the service of a catalog request. Consul reports these errors with status 500. */
+    static ServiceDefinition ofCatalog(JsonBody body) {
+        String name = body.get("Service").textOr(body.get("Name").text());
+        if (name.isEmpty()) {
+            throw new WebException(500, "Must provide service name with ID");
+        }
+        if (ANY_ADDRESS.contains(body.get("Address").text())) {
+            throw new WebException(500, "Invalid service address");
+        }
+        return parse(body, name);
+    }
+
+    private static ServiceDefinition parse(JsonBody body, String name) {
+        Map<String, String> extras = new HashMap<>();
+        extras.put(ConsulAttributes.TAGS, ConsulMetadata.toJson(body.get("Tags").asStrings()));
+        if (!body.get("TaggedAddresses").asObject().isEmpty()) {
+            extras.put(
+                    ConsulMetadata.ADDRESSES,
+                    ConsulMetadata.toJson(body.get("TaggedAddresses").asObject()));
+        }
+        if (body.get("EnableTagOverride").asBoolean()) {
+            extras.put(ConsulMetadata.TAG_OVERRIDE, "true");
+        }
+        int passing = body.get("Weights").get("Passing").asInt(0);
+        int warning = body.get("Weights").get("Warning").asInt(0);
+        // Go's client sends zeros if no weights are set.
+        boolean hasWeights = passing != 0 || warning != 0;
+        if (hasWeights && (passing < 1 || warning < 0)) {
+            throw new WebException(
+                    400,
+                    "Invalid Weights: "
+                            + (passing < 1
+                                    ? "Passing must be greater than 0"
+                                    : "Warning must be greater or equal than 0"));
+        }
+        extras.put(ConsulAttributes.WARNING_WEIGHT, Integer.toString(hasWeights ? warning : 1));
+        return new ServiceDefinition(
+                name,
+                body.get("ID").textOr(name),
+                body.get("Address").text(),
+                body.get("Port").asInt(0),
+                hasWeights ? passing : 1,
+                body.get("Meta").asStringMap(),
+                extras);
+    }
+
+    /**
+     * Parses the checks of an agent's registration. Of several with the same ID, the last one applies.
+     *
+     * @param localHost the address that {@code localhost} stands for
+     */
+    List<Check> checks(JsonBody body, String localHost) {
+        List<JsonBody> definitions = Stream.concat(Stream.of(body.get("Check")), body.get("Checks").elements().stream())
+                .filter(check -> !UnsupportedInput.isEmpty(check))
+                .toList();
+        List<Check> checks = new ArrayList<>();
+        for (int i = 0; i < definitions.size(); i++) {
+            String defaultId = "service:" + id + (definitions.size() == 1 ? "" : ":" + (i + 1));
+            Check check =
+                    CheckDefinition.parse(definitions.get(i), defaultId, "Service '" + name + "' check", localHost);
+            checks.removeIf(earlier -> earlier.id().equals(check.id()));
+            checks.add(check);
+            RegistryLimits.CHECKS.check(checks.size());
+        }
+        return checks;
+    }
+}

@@ -1,0 +1,113 @@
+package io.fairlead.server.service.registry;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of instances and nodes as the {@link Catalog} presents them. Consul's clients derive health from checks
+ * alone, so everything else that makes an instance unavailable is shown as a check too.
+ */
+public final class CatalogChecks {
+    /** The id of the check that says that a node's agent is alive. */
+    public static final String SERF_HEALTH = "serfHealth";
+
+    private static final String NODE_MAINTENANCE = "_node_maintenance";
+    private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
+    private static final Comparator<Check> BY_ID = Comparator.comparing(Check::id, String.CASE_INSENSITIVE_ORDER);
+
+    /** There is no agent whose failure could be detected. */
+    private static final Check ALIVE = Check.of(
+                    SERF_HEALTH, "Serf Health Status", "", CheckSpec.NONE, CheckStatus.PASSING)
+            .withResult(CheckStatus.PASSING, "Agent alive and reachable");
+
+    private CatalogChecks() {}
+
+    /** The checks of a node, by id. */
+    public static List<Check> of(Node node) {
+        List<Check> checks = new ArrayList<>(
+                node.record() == null ? List.of() : of(node.record().instance()));
+        if (node.hasAgent() && checks.stream().noneMatch(check -> check.id().equals(SERF_HEALTH))) {
+            checks.add(ALIVE);
+            checks.sort(BY_ID);
+        }
+        return checks;
+    }
+
+    /** The checks of an instance, without those of its node, by id. */
+    public static List<Check> of(Instance instance) {
+        List<Check> checks = new ArrayList<>();
+        instance.checks().forEach(check -> checks.add(presented(instance, check)));
+        InstanceStatus status = instance.status();
+        boolean isReportedDown = status != InstanceStatus.UP
+                && status != InstanceStatus.DRAINING
+                && (status != InstanceStatus.OUT_OF_SERVICE || instance.override() == null);
+        if (isReportedDown
+                || (instance.checkStatus() == CheckStatus.CRITICAL
+                        && checks.stream().noneMatch(check -> check.status() == CheckStatus.CRITICAL))) {
+            String id = defaultId(instance) + (stored(instance, defaultId(instance)) == null ? "" : ":status");
+            checks.add(Check.of(id, "Service status", "", CheckSpec.NONE, CheckStatus.CRITICAL)
+                    .withResult(CheckStatus.CRITICAL, instance.change().why()));
+        }
+        if (status == InstanceStatus.DRAINING
+                || (instance.override() != null && instance.override() != InstanceStatus.UP)) {
+            String reason = instance.override() == null
+                    ? "draining"
+                    : instance.overridesOrNone().reason();
+            checks.add(Check.of(
+                    maintenanceId(instance),
+                    isNode(instance) ? "Node Maintenance Mode" : "Service Maintenance Mode",
+                    instance.extras().getOrDefault(ConsulAttributes.MAINTENANCE, reason),
+                    CheckSpec.NONE,
+                    CheckStatus.CRITICAL));
+        }
+        checks.sort(BY_ID);
+        return checks;
+    }
+
+    /** The native field {@code check} has the same id in every instance, but ids must be unique on a node. */
+    private static Check presented(Instance instance, Check check) {
+        if (instance.check() == null || !LegacyChecks.isOfField(check.id())) {
+            return check;
+        }
+        int colon = check.id().indexOf(':');
+        String id = defaultId(instance) + (colon < 0 ? "" : check.id().substring(colon));
+        return Check.of(id, "Service '" + instance.service() + "' check", "", check.definition(), check.status())
+                .withResult(check.status(), check.output());
+    }
+
+    private static String defaultId(Instance instance) {
+        return "service:" + instance.serviceId();
+    }
+
+    private static boolean isNode(Instance instance) {
+        return InstanceKey.isNode(instance.namespace(), instance.group());
+    }
+
+    /** The id of the check that an instance or a node's record has while it is in maintenance mode. */
+    public static String maintenanceId(Instance instance) {
+        return isNode(instance) ? NODE_MAINTENANCE : SERVICE_MAINTENANCE + instance.serviceId();
+    }
+
+    /** Whether a check stands for maintenance mode. */
+    public static boolean isMaintenance(Check check) {
+        return check.id().equals(NODE_MAINTENANCE) || check.id().startsWith(SERVICE_MAINTENANCE);
+    }
+
+    /** The check of a record that is presented with this id; null if it has none, or the check is not a stored one. */
+    public static @Nullable Check stored(Instance instance, String id) {
+        return instance.checks().stream()
+                .filter(check -> presented(instance, check).id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The check ids that a record answers to. An instance without a node takes heartbeats even if it has no check. */
+    public static List<String> ids(Instance instance) {
+        Stream<String> ids = of(instance).stream().map(Check::id);
+        return (instance.node() == null && !isNode(instance) ? Stream.concat(ids, Stream.of(defaultId(instance))) : ids)
+                .toList();
+    }
+}

@@ -1,0 +1,198 @@
+package io.fairlead.server.service.registry;
+
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Rights;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes of several instances and nodes that take effect together or not at all. The edit has no effect if a record
+ * that it has read with {@link #get}, or changed, is written in the meantime.
+ *
+ * <p><b>Threads:</b> one.
+ */
+public final class RegistryEdit {
+    /** The revision of a record that this edit has changed. */
+    public static final long PENDING = Long.MAX_VALUE;
+
+    private final KvStore store;
+    private final Rights rights;
+    private final List<Node> members;
+    private final Function<String, ChangeInfo> changeInfo;
+    private final RegistrySnapshot original;
+    private final Map<InstanceKey, Entry> entries = new LinkedHashMap<>();
+    private RegistrySnapshot current;
+    private RegistrySnapshot.@Nullable Builder next;
+    private boolean isStale;
+
+    /** What the edit has read of one key, and what it does to it. */
+    static final class Entry {
+        final StoredInstance stored;
+
+        /** Null if the record is absent or removed. */
+        @Nullable
+        Instance value;
+
+        /** Null if the record is only read. */
+        InstanceWriter.@Nullable Kind kind;
+
+        /** The key on which the caller needs write permission. */
+        InstanceKey permission;
+
+        String removalReason = "";
+
+        private Entry(StoredInstance stored) {
+            this.stored = stored;
+            value = stored.instance();
+            permission = stored.key();
+        }
+    }
+
+    RegistryEdit(KvStore store, Catalog catalog, Rights rights, Function<String, ChangeInfo> changeInfo) {
+        this.store = store;
+        this.rights = rights;
+        this.members = catalog.members();
+        this.changeInfo = changeInfo;
+        original = catalog.snapshot();
+        current = original;
+    }
+
+    /** The caller's permissions. */
+    public Rights rights() {
+        return rights;
+    }
+
+    /** Whether the caller may change a record. */
+    public boolean mayWrite(InstanceKey key) {
+        return rights.isRoot() || (rights.mayRead(key.range()) && rights.mayWrite(key.range()));
+    }
+
+    /** The catalog with the changes so far. It is not filtered by the caller's permissions. */
+    public Catalog catalog() {
+        if (next != null) {
+            current = next.build();
+            next = null;
+        }
+        return new Catalog(current, members);
+    }
+
+    /** A record with the changes so far; null if there is none. */
+    public @Nullable Instance get(InstanceKey key) {
+        return entry(key).value;
+    }
+
+    private Entry entry(InstanceKey key) {
+        return entries.computeIfAbsent(key, same -> {
+            Entry entry = new Entry(StoredInstance.read(store, key));
+            RegisteredInstance known = original.find(key);
+            isStale |= (entry.value == null ? 0 : entry.stored.revision()) != (known == null ? 0 : known.revision());
+            return entry;
+        });
+    }
+
+    /** Registers an instance, as {@link Registry#register} does. */
+    public void register(Instance reported) {
+        Entry entry = entry(reported.key());
+        // Many hosts use a service's name as its id, so what is retained for that id may be meant for another host.
+        boolean isSharedId = reported.node() != null && reported.id().equalsIgnoreCase(reported.service());
+        Instance merged = RegistrationMerger.merge(
+                entry.value,
+                isSharedId ? Overrides.NONE : entry.stored.retained(),
+                reported,
+                changeInfo.apply(ChangeInfo.REGISTERED));
+        set(
+                entry,
+                InstanceWriter.Kind.REGISTRATION,
+                NodeFollower.follow(merged, catalog().snapshot()));
+    }
+
+    /** Replaces a record without counting that as a heartbeat, or creates it. */
+    public void change(Instance changed, String reason) {
+        Entry entry = entry(changed.key());
+        if (entry.value == null) {
+            register(changed);
+            return;
+        }
+        set(
+                entry,
+                entry.kind == null ? InstanceWriter.Kind.CHANGE : entry.kind,
+                changed.toBuilder().change(changeInfo.apply(reason)).build());
+    }
+
+    /** The checks of a record with their headers and bodies, so that they can be registered under another key. */
+    public List<Check> completeChecks(InstanceKey key) {
+        Entry entry = entry(key);
+        return entry.value == null
+                ? List.of()
+                : entry.value.checks().stream()
+                        .map(check ->
+                                check.withDefinition(entry.stored.secrets().complete(check)))
+                        .toList();
+    }
+
+    /** Removes a record, if there is one, together with its overrides. */
+    public void remove(InstanceKey key, String reason) {
+        Entry entry = entry(key);
+        entry.removalReason = reason;
+        set(entry, InstanceWriter.Kind.CHANGE, null);
+    }
+
+    /** Removes a node with its instances. A caller who may not write the node needs permission on each of its parts. */
+    public void removeNode(String name, String reason) {
+        InstanceKey node = InstanceKey.ofNode(name);
+        List<RegisteredInstance> instances =
+                catalog().snapshot().instancesOn(name).toList();
+        if (get(node) != null || instances.isEmpty()) {
+            remove(node, reason);
+        }
+        for (RegisteredInstance registered : instances) {
+            InstanceKey key = registered.instance().key();
+            remove(key, reason);
+            entry(key).permission = mayWrite(key) || !mayWrite(node) ? key : node;
+        }
+    }
+
+    private void set(Entry entry, InstanceWriter.Kind kind, @Nullable Instance value) {
+        InstanceKey key = entry.stored.key();
+        entry.kind = kind;
+        entry.value = value;
+        entry.permission = key;
+        next = next == null ? new RegistrySnapshot.Builder(current) : next;
+        var unused = next.remove(key, 0);
+        if (value == null) {
+            return;
+        }
+        RegisteredInstance old = original.find(key);
+        boolean isSame = old != null
+                && old.instance()
+                        .equals(value.toBuilder()
+                                .change(old.instance().change())
+                                .build());
+        next.addShared(
+                key,
+                old != null && isSame
+                        ? old
+                        : new RegisteredInstance(value, 0, PENDING, old == null ? PENDING : old.createRevision()));
+    }
+
+    /** Whether the store is already ahead of the catalog in a record that was used. */
+    boolean isStale() {
+        return isStale;
+    }
+
+    Collection<Entry> entries() {
+        return entries.values();
+    }
+
+    /** The last value of a record that is removed, for the history. */
+    Instance lastValue(Instance removed, String reason) {
+        return removed.toBuilder()
+                .status(InstanceStatus.DOWN)
+                .change(changeInfo.apply(RegistryEvent.DEREGISTRATION_PREFIX + reason))
+                .build();
+    }
+}

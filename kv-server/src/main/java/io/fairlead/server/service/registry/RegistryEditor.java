@@ -1,0 +1,176 @@
+package io.fairlead.server.service.registry;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.OptimisticUpdate;
+import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.replica.UpdateQueues;
+import io.fairlead.server.service.registry.InstanceWriter.Kind;
+import io.fairlead.server.service.registry.RegistryEdit.Entry;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Runs {@link RegistryEdit}s. Each is computed from a linearizable snapshot, and becomes one conditional log entry, or
+ * none if it changes nothing.
+ *
+ * <p><b>Threads:</b> any; nothing blocks.
+ */
+public final class RegistryEditor {
+    private final Replica replica;
+    private final Registry registry;
+    private final InstanceWriter writer;
+    private final BiFunction<Caller, String, ChangeInfo> changeInfo;
+    private final UpdateQueues<String> queues;
+
+    /**
+     * An edit that is authorized, and ready to be written alone or with other operations.
+     *
+     * @param result what the edit's function returned
+     * @param write its conditions and operations
+     * @param nodes the names of the nodes whose records it changes
+     */
+    public record Prepared<T>(T result, AtomicWriteRequest write, List<String> nodes) {
+        /** Whether there is nothing to write. */
+        public boolean isEmpty() {
+            return write.getTxn().getSuccessCount() == 0 && write.getRemovalsCount() == 0;
+        }
+    }
+
+    private record Draft<T>(T result, RegistryEdit edit) {}
+
+    RegistryEditor(
+            Replica replica,
+            Registry registry,
+            InstanceWriter writer,
+            BiFunction<Caller, String, ChangeInfo> changeInfo,
+            Executor executor) {
+        this.replica = replica;
+        this.registry = registry;
+        this.writer = writer;
+        this.changeInfo = changeInfo;
+        this.queues = new UpdateQueues<>(executor);
+    }
+
+    /**
+     * Makes an edit, and completes when this member's snapshot has it.
+     *
+     * @param subject edits of the same subject take turns once they have collided
+     * @param length whether the edit may read many records
+     * @param change may be called more than once; if it throws, nothing is changed
+     */
+    public <T> CompletionStage<T> run(Caller caller, String subject, Length length, Function<RegistryEdit, T> change) {
+        CompletionStage<Optional<T>> first =
+                queues.isBusy(subject) ? completedFuture(Optional.empty()) : attempt(caller, length, change);
+        return first.thenCompose(result -> result.isPresent()
+                ? completedFuture(result.get())
+                : queues.run(
+                        subject, () -> OptimisticUpdate.run("the catalog", number -> attempt(caller, length, change))));
+    }
+
+    private <T> CompletionStage<Optional<T>> attempt(Caller caller, Length length, Function<RegistryEdit, T> change) {
+        return prepare(caller, length, change).thenCompose(prepared -> {
+            if (prepared.isEmpty() || prepared.get().isEmpty()) {
+                return completedFuture(prepared.map(Prepared::result));
+            }
+            return writer.execute(caller, null, prepared.get().write.toBuilder())
+                    .thenCompose(revision -> revision.isEmpty()
+                            ? completedFuture(Optional.empty())
+                            : awaitVisible(prepared.get(), revision.get())
+                                    .thenApply(visible -> prepared.map(Prepared::result)));
+        });
+    }
+
+    /** Completes when this member has an edit that was written at a revision, and its effects on instances. */
+    public CompletionStage<?> awaitVisible(Prepared<?> written, long revision) {
+        CompletionStage<?> visible = registry.awaitRevision(revision);
+        for (String node : written.nodes) {
+            visible = visible.thenCompose(any -> registry.awaitInstancesOf(node));
+        }
+        return visible;
+    }
+
+    /** Computes an edit. The result is empty if a concurrent write has already made it outdated. */
+    public <T> CompletionStage<Optional<Prepared<T>>> prepare(
+            Caller caller, Length length, Function<RegistryEdit, T> change) {
+        return registry.currentSnapshot(caller, Catalog.INSTANCES, Freshness.LINEARIZABLE)
+                .thenCompose(now -> replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, length, store -> {
+                    RegistryEdit edit = new RegistryEdit(
+                            store,
+                            registry.catalog(now.snapshot()),
+                            replica.rights(caller),
+                            reason -> changeInfo.apply(caller, reason));
+                    return new Draft<>(change.apply(edit), edit);
+                }))
+                .thenCompose(
+                        draft -> draft.edit.isStale() ? completedFuture(Optional.empty()) : toWrite(caller, draft));
+    }
+
+    private <T> CompletionStage<Optional<Prepared<T>>> toWrite(Caller caller, Draft<T> draft) {
+        RegistryEdit edit = draft.edit;
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
+        boolean ignoresQuota = true;
+        CompletionStage<Boolean> isReady = completedFuture(true);
+        for (Entry entry : edit.entries()) {
+            if (entry.kind != null && !edit.mayWrite(entry.permission)) {
+                return registry.authorizeWrite(caller, entry.permission).thenApply(grantedSince -> Optional.empty());
+            }
+        }
+        for (Entry entry : edit.entries()) {
+            AtomicWriteRequest.Builder part = toWrite(edit, entry);
+            boolean writes = part.getTxn().getSuccessCount() > 0 || part.getRemovalsCount() > 0;
+            ignoresQuota &= !writes || part.getIgnoresQuota();
+            write.mergeFrom(part.clearPermissionKeys().build());
+            if (entry.kind != null) {
+                write.addPermissionKeys(ByteString.copyFrom(entry.permission.storeKeyBytes()));
+            }
+            Instance after = entry.value;
+            if (entry.kind == Kind.REGISTRATION && after != null) {
+                boolean keepsLease =
+                        entry.stored.lease() != 0 && !part.getRevokesList().contains(entry.stored.lease());
+                isReady = isReady.thenCompose(ready -> writer.authorizeAliases(caller, entry.stored, after)
+                        .thenCompose(allowed -> ready && keepsLease ? renew(caller, entry) : completedFuture(ready)));
+            }
+        }
+        List<String> nodes = edit.entries().stream()
+                .filter(entry -> entry.kind != null && entry.stored.key().isNode())
+                .map(entry -> entry.stored.key().service())
+                .toList();
+        Prepared<T> prepared =
+                new Prepared<>(draft.result, write.setIgnoresQuota(ignoresQuota).build(), nodes);
+        return isReady.thenApply(ready -> ready ? Optional.of(prepared) : Optional.empty());
+    }
+
+    private AtomicWriteRequest.Builder toWrite(RegistryEdit edit, Entry entry) {
+        StoredInstance stored = entry.stored;
+        Instance old = stored.instance();
+        if (entry.kind != null && entry.value != null) {
+            return writer.toWrite(entry.kind, stored, entry.value);
+        }
+        if (entry.kind != null && old != null) {
+            return writer.toRemoval(stored, edit.lastValue(old, entry.removalReason), false);
+        }
+        AtomicWriteRequest.Builder read = AtomicWriteRequest.newBuilder();
+        read.getTxnBuilder().addCompare(StoreOps.unchanged(stored.recordKey().toStringUtf8(), stored.revision()));
+        return read;
+    }
+
+    /** A registration is also a heartbeat. The result is false if the instance has timed out or expired before it. */
+    private CompletionStage<Boolean> renew(Caller caller, Entry entry) {
+        InstanceKey key = entry.stored.key();
+        return replica.renew(caller, Need.writing(key.range()), entry.stored.lease())
+                .thenCompose(seconds -> writer.read(caller, key)
+                        .thenApply(now -> seconds > 0 && now.revision() == entry.stored.revision()));
+    }
+}
