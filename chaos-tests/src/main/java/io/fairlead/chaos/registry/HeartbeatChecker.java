@@ -53,8 +53,8 @@ final class HeartbeatChecker implements Fleet.Checker {
         inFlight++;
     }
 
-    /** A registration or heartbeat has ended. {@code wasAtomic} if it was sent at feature level 2. */
-    void ended(Response response, boolean isAcknowledged, boolean wasAtomic) {
+    /** A registration or heartbeat has ended. {@code promisesHealth} if it ends a timeout, and was sent at feature level 2. */
+    void ended(Response response, boolean isAcknowledged, boolean promisesHealth) {
         inFlight--;
         // A server goes on with a request that its client has abandoned.
         long afterlife =
@@ -63,7 +63,7 @@ final class HeartbeatChecker implements Fleet.Checker {
         if (isAcknowledged) {
             acknowledgedSentAt = response.sentAt();
             presentUntil = removalTimeout == 0 ? Long.MAX_VALUE : acknowledgedSentAt + run.atLeast(removalTimeout);
-            healthyUntil = wasAtomic ? acknowledgedSentAt + run.atLeast(unhealthyTimeout) : 0;
+            healthyUntil = promisesHealth ? acknowledgedSentAt + run.atLeast(unhealthyTimeout) : healthyUntil;
             checkAlive(fleet.record(id));
         }
     }

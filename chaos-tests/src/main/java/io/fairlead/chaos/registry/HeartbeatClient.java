@@ -79,12 +79,13 @@ final class HeartbeatClient {
     }
 
     private void renew(boolean registers) {
-        boolean isAtomic = run.hasAtomicWrites();
+        // As in Consul, registering again restarts the time of a TTL check, but keeps its status.
+        boolean promisesHealth = run.hasAtomicWrites() && !(registers && api == Api.CONSUL);
         present.checker.sent();
         Request request = registers ? api.register(present.who, ttlSeconds) : api.heartbeat(present.who);
         clients.calls().send(request, response -> {
             boolean isAcknowledged = registers ? response.isOk() : api.acknowledgesHeartbeat(response);
-            present.checker.ended(response, isAcknowledged, isAtomic);
+            present.checker.ended(response, isAcknowledged, promisesHealth);
             if (isAcknowledged) {
                 double share = isLate ? 0.85 + 0.12 * random.unit() : 0.1 + 0.3 * random.unit();
                 run.step(response.sentAt() + (long) (share * ttlSeconds * SECONDS) - run.now(), this::next);

@@ -127,7 +127,12 @@ final class RegistryWorkload implements Workload<KvResult> {
     }
 
     private static List<String> listed(Response response) {
-        return response.json().findValuesAsText("id").stream().sorted().toList();
+        return response.json()
+                .path("instances")
+                .valueStream()
+                .map(one -> one.path("id").asText())
+                .sorted()
+                .toList();
     }
 
     @Override

@@ -142,6 +142,7 @@ public final class StoreLimits {
             case INSTANCES -> "instance";
             case INSTANCE_OVERRIDES -> "retained override";
             case INSTANCE_LOADS -> "load report";
+            case INSTANCE_SECRETS -> "check header record";
             case ZNODES -> "znode";
             case ZNODE_CHILD_COUNTS -> "znode child count";
             case ZOOKEEPER_SESSIONS -> "ZooKeeper session";

@@ -55,7 +55,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceMetadataStore {
     private static final String SERVICES = "@sys/nacos/services/";
-    private static final String CHECKERS = "@sys/nacos/checkers/";
+
+    /** Within the limits of {@link #SERVICES}. No encoded namespace has this name. */
+    private static final String CHECKERS = SERVICES + "@checkers/";
+
     private static final String NAMESPACES = "@sys/nacos/namespaces/";
 
     private static final int BYTES_PER_SCAN = 256 << 10;

@@ -154,7 +154,11 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
             ChannelHandler codec =
                     new HttpClientCodec(new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADER_BYTES), false, false);
             channel.pipeline().addLast(codec, new HttpProbe(result, readsBody));
-            var unused = channel.writeAndFlush(request.toMessage());
+            var unused = channel.writeAndFlush(request.toMessage()).addListener(sent -> {
+                if (!sent.isSuccess()) {
+                    result.completeExceptionally(sent.cause());
+                }
+            });
         } catch (RuntimeException e) {
             result.completeExceptionally(new IOException("the request is not valid HTTP"));
         }

@@ -16,6 +16,7 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> its worker.
  */
 final class ProberRoster {
-    static final String KEY_PREFIX = "@sys/registry/probers/";
+    private static final String KEY_PREFIX = "@sys/registry/probers/";
 
     private static final Pattern MEMBER_ID = Pattern.compile("[0-9a-f]{1,16}");
     private static final long LEASE_SECONDS = 3;
@@ -102,11 +103,13 @@ final class ProberRoster {
                         replica.term(), observed.revision(), StoreOps.unchanged(ownKey(), expected.keyRevision));
     }
 
-    static long ownerOf(InstanceKey key, List<Long> members) {
+    private static long ownerOf(InstanceKey key, List<Long> members) {
+        // The hash of a record is not the same in all Java versions.
+        int hash = Objects.hash(key.namespace(), key.group(), key.service(), key.id());
         long owner = 0;
         long best = Long.MIN_VALUE;
         for (long member : members) {
-            long score = mix(mix(member) + key.hashCode());
+            long score = mix(mix(member) + hash);
             if (score >= best) {
                 best = score;
                 owner = member;
@@ -132,8 +135,7 @@ final class ProberRoster {
         worker.schedule(RENEWAL_NANOS, this::tick);
         read();
         onChange.run();
-        // A member that lacks the instances must leave its share to the others.
-        if (isShared() && !isRenewing && replica.isWhole() && !registry.isDropped()) {
+        if (isShared() && !isRenewing) {
             renew();
         }
     }
@@ -142,9 +144,11 @@ final class ProberRoster {
         isRenewing = true;
         long startNanos = replica.nanoTime();
         long renewed = lease;
-        CompletionStage<Long> held = renewed == 0
-                ? join()
-                : replica.renew(Caller.SERVER, renewed).thenApply(seconds -> seconds > 0 ? renewed : 0);
+        // A member that lacks the instances, or lags behind, must leave its share to the others.
+        CompletionStage<Long> held = registry.snapshot(Caller.SERVER, InstanceKey.all(), Replica.Freshness.LINEARIZABLE)
+                .thenCompose(current -> renewed == 0
+                        ? join()
+                        : replica.renew(Caller.SERVER, renewed).thenApply(seconds -> seconds > 0 ? renewed : 0));
         var unused = held.whenCompleteAsync(
                 (current, failure) -> {
                     isRenewing = false;

@@ -88,6 +88,20 @@ public record Check(
         return !expired ? output : output.startsWith(EXPIRED_AFTER) ? output.substring(EXPIRED_AFTER.length()) : "";
     }
 
+    /** The check with an output that takes at most so many bytes in JSON. */
+    Check withOutputWithin(int maxBytes) {
+        int end = 0;
+        for (int bytes = 0; end < output.length(); end += Character.charCount(output.codePointAt(end))) {
+            int c = output.codePointAt(end);
+            bytes += c > 0xFFFF ? 12 : c < ' ' ? 6 : c == '"' || c == '\\' ? 2 : c < 0x80 ? 1 : 3;
+            if (bytes > maxBytes) {
+                RegistryLimits.CHECK_OUTPUTS.count();
+                return new Check(id, name, notes, definition, status, output.substring(0, end), expired, timer);
+            }
+        }
+        return this;
+    }
+
     Check withTimer(long newTimer) {
         return new Check(id, name, notes, definition, status, output, expired, newTimer);
     }

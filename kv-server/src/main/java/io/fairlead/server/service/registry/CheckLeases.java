@@ -81,7 +81,8 @@ public final class CheckLeases {
         }
     }
 
-    private static List<Long> ownLeases(@Nullable Instance instance) {
+    /** The leases of an instance's checks, without its own; none for null. */
+    static List<Long> ownLeases(@Nullable Instance instance) {
         return instance == null
                 ? List.of()
                 : instance.checks().stream()

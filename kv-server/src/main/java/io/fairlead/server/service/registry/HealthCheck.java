@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * An active health check, which the leader runs in addition to monitoring the instance's heartbeats.
+ * The short form of a probe of an instance's own address. It stands for one or more {@link Check}s.
  *
  * @param kind {@code http}, {@code tcp} or {@code grpc}
  * @param port the port to probe; 0 for the instance's own port

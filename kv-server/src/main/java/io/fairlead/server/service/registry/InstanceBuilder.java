@@ -352,6 +352,13 @@ public final class InstanceBuilder {
         if (!checks.stream().allMatch(distinctIds())) {
             throw new IllegalArgumentException("two checks of the instance have the same id");
         }
+        // The store accepts only so much growth of a record, and must never refuse a result.
+        int outputBytes = RegistryLimits.CHECK_OUTPUTS.maxInt() / checks.size();
+        if (checks.stream().anyMatch(one -> one.output().length() > outputBytes / 6)) {
+            checks = checks.stream()
+                    .map(one -> one.withOutputWithin(outputBytes))
+                    .toList();
+        }
         Check heartbeat = checks.stream()
                 .filter(Check::usesInstanceLease)
                 .findFirst()

@@ -19,6 +19,7 @@ import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.UpdateQueues;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -101,7 +102,8 @@ final class InstanceWriter {
             return after == null
                     ? confirmUnchanged(caller, stored, UpdateResult.NONE)
                     : authorizeAliases(caller, stored, after)
-                            .thenCompose(allowed -> renewAndPut(caller, kind, fencingToken, stored, after));
+                            .thenCompose(allowed -> restartChecks(caller, kind, stored))
+                            .thenCompose(restarted -> renewAndPut(caller, kind, fencingToken, stored, after));
         });
     }
 
@@ -118,6 +120,15 @@ final class InstanceWriter {
                     ? RefusedException.of(denied.reason(), alias.refusal())
                     : new CompletionException(Failures.unwrap(failure));
         });
+    }
+
+    /** A registration restarts the time of every TTL check. */
+    private CompletionStage<?> restartChecks(Caller caller, Kind kind, StoredInstance stored) {
+        List<Long> leases = kind == Kind.REGISTRATION ? CheckLeases.ownLeases(stored.instance()) : List.of();
+        return CompletableFuture.allOf(leases.stream()
+                .map(lease -> replica.renew(caller, Need.writing(stored.key().range()), lease)
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletionStage<Optional<UpdateResult>> renewAndPut(

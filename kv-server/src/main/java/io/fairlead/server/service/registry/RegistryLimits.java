@@ -27,6 +27,11 @@ public final class RegistryLimits {
 
     static final Limit CHECK_OUTPUT = GROUP.number(
             "registry_check_output_length", "Length of a check's output", 4096, "characters", "The rest is cut off.");
+    static final Limit CHECK_OUTPUTS = GROUP.bytes(
+            "registry_check_outputs_bytes",
+            "Size of the outputs of all checks of an instance, as JSON",
+            32 << 10,
+            "Each output is cut to an equal part.");
     static final Limit CHECK_REQUEST = GROUP.number(
             "registry_check_request_length", "Length of a check's target, headers and body", 65_536, "characters");
 

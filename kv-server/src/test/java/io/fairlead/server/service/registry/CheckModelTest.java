@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,6 +90,15 @@ class CheckModelTest {
         assertThat(probed.withoutCheck("check")).isEqualTo(plain);
         assertThat(plain.withCheck(ttl("a")).withTimedOut(true).withoutCheck("a"))
                 .isEqualTo(plain);
+    }
+
+    @Test
+    void the_outputs_of_many_checks_fit_the_record() {
+        List<Check> checks = IntStream.range(0, 64)
+                .mapToObj(i -> ttl("c" + i).withResult(CheckStatus.WARNING, "\1".repeat(5_000)))
+                .toList();
+
+        assertThat(InstanceJson.write(web().checks(checks).build()).size()).isLessThan(48 << 10);
     }
 
     @Test
