@@ -1,5 +1,7 @@
 package io.fairlead.server.adapter.consul;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Rights;
@@ -15,6 +17,7 @@ import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEdit;
 import io.fairlead.server.service.registry.RegistryEditor.Prepared;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,8 @@ final class CatalogTxn {
 
     /** The results and the failures, by the position of their operation in the transaction. */
     record Outcome(SortedMap<Integer, ObjectNode> results, SortedMap<Integer, String> failures) {
+        static final Outcome NONE = new Outcome(Collections.emptySortedMap(), Collections.emptySortedMap());
+
         /** Fills in the indexes of what the transaction has written. */
         SortedMap<Integer, ObjectNode> resultsAt(long revision) {
             for (ObjectNode result : results.values()) {
@@ -88,8 +93,21 @@ final class CatalogTxn {
         return false;
     }
 
+    /** The position in the transaction of the key operation with an index. */
+    int positionOfKeyOperation(int index) {
+        int position = index;
+        for (int taken : operations.keySet()) {
+            position += taken <= position ? 1 : 0;
+        }
+        return position;
+    }
+
     boolean isEmpty() {
         return operations.isEmpty();
+    }
+
+    boolean isReadOnly() {
+        return operations.values().stream().allMatch(operation -> operation.verb.equals("get"));
     }
 
     /** Evaluates the operations on the present catalog. The result is empty if that has to be repeated. */
@@ -97,9 +115,19 @@ final class CatalogTxn {
         return writer.registry().editor().prepare(caller, Length.LONG, edit -> new Evaluation(edit).run());
     }
 
-    /** Completes when this member's catalog has the committed operations. */
-    CompletionStage<?> awaitVisible(Prepared<Outcome> written, long revision) {
-        return writer.registry().editor().awaitVisible(written, revision);
+    /**
+     * Completes an attempt. The result is false if it must be repeated: without a commit, only a second evaluation shows
+     * that the catalog was the same when the keys were read.
+     *
+     * @param revision that of the commit; 0 if there was none
+     */
+    CompletionStage<Boolean> confirm(Prepared<Outcome> prepared, long revision, boolean hasKeys) {
+        if (revision != 0) {
+            return writer.registry().editor().awaitVisible(prepared).thenApply(visible -> true);
+        }
+        return !hasKeys
+                ? completedFuture(true)
+                : prepare().thenApply(again -> again.isPresent() && again.get().result().equals(prepared.result()));
     }
 
     private final class Evaluation {

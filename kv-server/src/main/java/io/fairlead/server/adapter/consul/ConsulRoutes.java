@@ -50,7 +50,7 @@ public final class ConsulRoutes {
         KvTxnExecutor keys = new KvTxnExecutor(replica, layout);
         new KvImportRoutes(replica, keys).addTo(routes);
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);
-        new KvRoutes(keys, layout, reads).addTo(routes);
+        new KvRoutes(keys, layout, reads, caller -> new CatalogTxn(catalog, format, caller)).addTo(routes);
         new SessionRoutes(new ConsulSessionStore(replica, layout), new SessionAccess(layout), reads).addTo(routes);
         new ConsulStatusRoutes(replica, hosts, routes.datacenter()).addTo(routes);
     }

@@ -18,7 +18,13 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
+import io.fairlead.server.replica.Caller;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -34,8 +40,10 @@ final class KvRoutes {
     private final KvTxnExecutor keys;
     private final KvLayout names;
     private final BlockingReads reads;
+    private final Function<Caller, CatalogTxn> catalogTxns;
 
-    KvRoutes(KvTxnExecutor keys, KvLayout names, BlockingReads reads) {
+    KvRoutes(KvTxnExecutor keys, KvLayout names, BlockingReads reads, Function<Caller, CatalogTxn> catalogTxns) {
+        this.catalogTxns = catalogTxns;
         this.keys = keys;
         this.names = names;
         this.reads = reads;
@@ -260,10 +268,15 @@ final class KvRoutes {
         }
         List<KvOperation> operations = new ArrayList<>();
         List<KvTxnResult.Failure> invalid = new ArrayList<>();
-        for (JsonBody one : body) {
-            UnsupportedInput.refuse(one, "Node", "Service", "Check", "Session");
+        CatalogTxn catalog = catalogTxns.apply(request.caller());
+        for (int position = 0; position < body.size(); position++) {
+            JsonBody one = body.get(position);
+            UnsupportedInput.refuse(one, "Session");
             if (!one.get("KV").isPresent()) {
-                throw new WebException(400, "only KV operations are supported in a transaction");
+                if (catalog.add(position, one)) {
+                    continue;
+                }
+                throw new WebException(400, "each operation of a transaction must have KV, Node, Service or Check");
             }
             KvOperation operation = parseOperation(one.get("KV").get("Verb").text(), one.get("KV"));
             if (operation.key().isEmpty() && !operation.isTreeOperation()) {
@@ -277,19 +290,19 @@ final class KvRoutes {
             operations.add(operation);
         }
         if (!invalid.isEmpty()) {
-            return txnResponse(new KvTxnResult(List.of(), invalid, 0, true), null)
+            return txnResponse(new KvTxnResult(List.of(), invalid, 0, true), catalog, CatalogTxn.Outcome.NONE, null)
                     .toFuture();
         }
         Replica replica = reads.replica();
-        boolean isReadOnly = operations.stream().allMatch(KvOperation::isRead);
-        Freshness freshness = isReadOnly && replica.isWhole()
+        boolean isReadOnly = operations.stream().allMatch(KvOperation::isRead) && catalog.isReadOnly();
+        Freshness freshness = isReadOnly && catalog.isEmpty() && replica.isWhole()
                 ? BlockingQueryOptions.of(request.query()).freshness(replica)
                 : Freshness.LINEARIZABLE;
-        return keys.transact(
-                        request.caller(),
-                        operations,
-                        freshness,
-                        outcome -> txnResponse(outcome, isReadOnly ? QueryMeta.of(replica, freshness) : null))
+        BiFunction<KvTxnResult, CatalogTxn.Outcome, WebResponse> render = (outcome, ofCatalog) ->
+                txnResponse(outcome, catalog, ofCatalog, isReadOnly ? QueryMeta.of(replica, freshness) : null);
+        return (catalog.isEmpty()
+                        ? keys.transact(request.caller(), operations, freshness, outcome -> render.apply(outcome, CatalogTxn.Outcome.NONE))
+                        : keys.transact(request.caller(), operations, catalog, render))
                 .thenApply(response -> {
                     Rights rights = replica.rights(request.caller());
                     boolean isFiltered = operations.stream()
@@ -324,10 +337,14 @@ final class KvRoutes {
     }
 
     /** Renders the outcome. {@code meta} is null unless the transaction only reads. */
-    private static WebResponse txnResponse(KvTxnResult outcome, @Nullable QueryMeta meta) {
-        Stream<JsonStream.Part> results = outcome.isFailed()
-                ? Stream.of(JsonGenerator::writeNull)
-                : JsonStream.array(outcome.results().stream(), (json, result) -> {
+    private static WebResponse txnResponse(
+            KvTxnResult outcome, CatalogTxn catalog, CatalogTxn.Outcome ofCatalog, @Nullable QueryMeta meta) {
+        SortedMap<Integer, String> failures = new TreeMap<>(ofCatalog.failures());
+        outcome.failures().forEach(one -> failures.put(catalog.positionOfKeyOperation(one.operationIndex()), one.message()));
+        ArrayNode errors = Json.MAPPER.createArrayNode();
+        failures.forEach((position, what) -> errors.addObject().put("OpIndex", position).put("What", what));
+        Stream<Map.Entry<Integer, JsonStream.Part>> ofKeys = outcome.results().stream()
+                .map(result -> Map.entry(catalog.positionOfKeyOperation(result.operationIndex()), json -> {
                     json.writeStartObject();
                     json.writeFieldName("KV");
                     writeEntry(json, result.key(), result.hasValue(), outcome.revision());
@@ -335,12 +352,14 @@ final class KvRoutes {
                         json.writeNullField(other);
                     }
                     json.writeEndObject();
-                });
-        ArrayNode errors = Json.MAPPER.createArrayNode();
-        outcome.failures()
-                .forEach(failure -> errors.addObject()
-                        .put("OpIndex", failure.operationIndex())
-                        .put("What", failure.message()));
+                }));
+        Stream<Map.Entry<Integer, JsonStream.Part>> others = ofCatalog.resultsAt(outcome.revision()).entrySet().stream()
+                .map(result -> Map.entry(result.getKey(), json -> json.writeTree(result.getValue())));
+        Stream<JsonStream.Part> results = !errors.isEmpty()
+                ? Stream.of(JsonGenerator::writeNull)
+                : JsonStream.array(
+                        catalog.isEmpty() ? ofKeys : Stream.concat(ofKeys, others).sorted(Map.Entry.comparingByKey()),
+                        (json, result) -> result.getValue().writeTo(json));
         JsonStream whole = new JsonStream(JsonStream.between(
                 json -> {
                     json.writeStartObject();
@@ -348,7 +367,7 @@ final class KvRoutes {
                 },
                 results,
                 json -> {
-                    json.writeObjectField("Errors", outcome.isFailed() ? errors : null);
+                    json.writeObjectField("Errors", errors.isEmpty() ? null : errors);
                     if (meta != null) {
                         json.writeNumberField("Index", 0);
                         json.writeNumberField("LastContact", TimeUnit.MILLISECONDS.toNanos(meta.lastContactMillis()));
@@ -358,7 +377,7 @@ final class KvRoutes {
                     json.writeEndObject();
                 }));
         WebResponse response = WebResponse.of(
-                outcome.isFailed() ? 409 : 200,
+                errors.isEmpty() ? 200 : 409,
                 WebResponse.JSON,
                 outcome.isReserved() ? whole.toWholeBody() : whole.toBody());
         return meta == null ? response : meta.addTo(response);

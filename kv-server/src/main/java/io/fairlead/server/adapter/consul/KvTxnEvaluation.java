@@ -28,6 +28,7 @@ final class KvTxnEvaluation {
     private final Set<Compare> compares = new LinkedHashSet<>();
     private final List<KeyResult> results = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
+    private int position;
 
     /** Keys whose existence an earlier operation has determined. */
     private final Set<String> written = new LinkedHashSet<>();
@@ -48,11 +49,11 @@ final class KvTxnEvaluation {
         this.snapshot = snapshot;
         this.isRewritten = isRewritten;
         keys = snapshot.keys();
-        for (int i = 0; i < operations.size(); i++) {
-            String problem = apply(operations.get(i));
+        for (; position < operations.size(); position++) {
+            String problem = apply(operations.get(position));
             if (!problem.isEmpty()) {
                 memory.addResult(6L * problem.length());
-                failures.add(new Failure(i, problem));
+                failures.add(new Failure(position, problem));
             }
         }
     }
@@ -194,7 +195,7 @@ final class KvTxnEvaluation {
         // A character can take six bytes in JSON.
         long characters = key.key.length() + (key.session == null ? 0L : key.session.length());
         memory.addResult(6 * characters + (withValue ? key.value.size() : 0));
-        results.add(new KeyResult(key.copy(), withValue));
+        results.add(new KeyResult(position, key.copy(), withValue));
     }
 
     // Operations read their conditions through these methods, which record the compares.

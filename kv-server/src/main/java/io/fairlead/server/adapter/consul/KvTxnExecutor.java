@@ -24,7 +24,10 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.WritePlan;
+import io.fairlead.server.service.registry.RegistryEditor.Prepared;
 import java.util.ArrayList;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -157,6 +160,33 @@ final class KvTxnExecutor {
         return execute(caller, operations, freshness, true, render);
     }
 
+    /** Like {@link #transact}, together with operations on the catalog. */
+    CompletionStage<WebResponse> transact(
+            Caller caller,
+            List<KvOperation> operations,
+            CatalogTxn catalog,
+            BiFunction<KvTxnResult, CatalogTxn.Outcome, WebResponse> render) {
+        return OptimisticUpdate.run("the keys or the catalog", attempt -> catalog.prepare()
+                .thenCompose(prepared -> {
+                    if (prepared.isEmpty()) {
+                        return completedFuture(Optional.<WebResponse>empty());
+                    }
+                    TxnMemory memory = new TxnMemory(replica.memory());
+                    return read(caller, operations, Freshness.LINEARIZABLE, memory)
+                            .thenComposeAsync(
+                                    input -> attempt(caller, operations, input, memory, true, attempt > 1, prepared.get()),
+                                    memory::execute)
+                            .thenCompose(result -> result.isEmpty()
+                                    ? completedFuture(result)
+                                    : catalog.confirm(prepared.get(), result.get().revision(), !operations.isEmpty())
+                                            .thenApply(holds -> result.filter(any -> holds)))
+                            .thenApplyAsync(
+                                    result -> result.map(keys -> render.apply(keys, prepared.get().result())),
+                                    memory::execute)
+                            .whenComplete((any, failure) -> memory.close());
+                }));
+    }
+
     private <T> CompletionStage<T> execute(
             Caller caller,
             List<KvOperation> operations,
@@ -169,7 +199,7 @@ final class KvTxnExecutor {
             TxnMemory memory = new TxnMemory(replica.memory());
             return read(caller, operations, attempt == 1 ? freshness : Freshness.LOCAL, memory)
                     .thenComposeAsync(
-                            input -> attempt(caller, operations, input, memory, returnsResults, attempt > 1),
+                            input -> attempt(caller, operations, input, memory, returnsResults, attempt > 1, null),
                             memory::execute)
                     .thenApplyAsync(result -> result.map(render), memory::execute)
                     .whenComplete((any, failure) -> memory.close());
@@ -182,15 +212,16 @@ final class KvTxnExecutor {
             Input input,
             TxnMemory memory,
             boolean returnsResults,
-            boolean isRetry) {
+            boolean isRetry,
+            @Nullable Prepared<CatalogTxn.Outcome> catalog) {
         ConsulKvSnapshot snapshot = input.snapshot;
         KvTxnEvaluation evaluation = new KvTxnEvaluation(layout, snapshot, operations, key -> false, memory);
-        if (evaluation.result().isFailed()) {
+        if (evaluation.result().isFailed() || (catalog != null && !catalog.result().failures().isEmpty())) {
             return completedFuture(Optional.of(evaluation.result()));
         }
         boolean isUpgraded = replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
         KvTxnTranslator writes = new KvTxnTranslator(layout, snapshot, operations, evaluation, isUpgraded, isRetry);
-        if (writes.isEmpty()) {
+        if (writes.isEmpty() && (catalog == null || catalog.isEmpty())) {
             return completedFuture(Optional.of(evaluation.result()));
         }
         TxnRequest.Builder txn = writes.txn().toBuilder();
@@ -201,12 +232,18 @@ final class KvTxnExecutor {
                     .forEach(range -> txn.addSuccess(rangeOp(range)));
             txn.addAllSuccess(writes.txn().getSuccessList()).addAllCompare(repeatedTreesUnchanged(operations, input));
         }
-        AtomicWriteRequest write = toWrite(operations, txn.build());
-        if (!input.rights.isRoot() && !replica.allows(caller, Need.of(write))) {
+        AtomicWriteRequest keys = toWrite(operations, txn.build());
+        if (!input.rights.isRoot() && !replica.allows(caller, Need.of(keys))) {
             // Permission keys need read permission. A role that may only write deletes with its own permission on the
             // companion records instead.
-            write = write.toBuilder().clearPermissionKeys().build();
+            keys = keys.toBuilder().clearPermissionKeys().build();
         }
+        AtomicWriteRequest write = catalog == null
+                ? keys
+                : keys.toBuilder()
+                        .mergeFrom(catalog.write())
+                        .setIgnoresQuota(keys.getIgnoresQuota() && catalog.write().getIgnoresQuota())
+                        .build();
         return AtomicWrites.execute(replica, effectiveCaller(caller, write, isUpgraded), write)
                 .thenApplyAsync(
                         response -> !response.getSucceeded()
@@ -261,7 +298,12 @@ final class KvTxnExecutor {
         List<KeyValue> found = response.getResponsesList().stream()
                 .flatMap(op -> op.getResponseRange().getKvsList().stream())
                 .toList();
-        long revision = response.getHeader().getRevision();
+        // Records of the catalog are removed in a further revision, which is the one in the header.
+        long revision = response.getResponsesList().stream()
+                .mapToLong(op -> op.getResponsePut().getHeader().getRevision())
+                .filter(ofPut -> ofPut != 0)
+                .findFirst()
+                .orElse(response.getHeader().getRevision());
         ConsulKvSnapshot before = snapshot.withRecords(found, revision);
         // A key that changed since the snapshot is written even if it now has the operation's value.
         Predicate<String> isRewritten =

@@ -12,7 +12,7 @@ import java.util.List;
  */
 record KvTxnResult(List<KeyResult> results, List<Failure> failures, long revision, boolean isReserved) {
     /** A key as an operation read or wrote it. */
-    record KeyResult(KeyState key, boolean hasValue) {}
+    record KeyResult(int operationIndex, KeyState key, boolean hasValue) {}
 
     /** The index and error message of a failed operation. */
     record Failure(int operationIndex, String message) {}

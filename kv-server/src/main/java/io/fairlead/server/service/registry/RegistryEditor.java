@@ -92,8 +92,12 @@ public final class RegistryEditor {
         });
     }
 
-    /** Completes when this member has an edit that was written at a revision, and its effects on instances. */
-    public CompletionStage<?> awaitVisible(Prepared<?> written, long revision) {
+    /** Completes when this member's snapshot has an edit that it has just written, and its effects on instances. */
+    public CompletionStage<?> awaitVisible(Prepared<?> written) {
+        return awaitVisible(written, replica.revision());
+    }
+
+    private CompletionStage<?> awaitVisible(Prepared<?> written, long revision) {
         CompletionStage<?> visible = registry.awaitRevision(revision);
         for (String node : written.nodes) {
             visible = visible.thenCompose(any -> registry.awaitInstancesOf(node));

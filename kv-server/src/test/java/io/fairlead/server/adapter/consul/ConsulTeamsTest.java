@@ -182,6 +182,32 @@ class ConsulTeamsTest {
     }
 
     @Test
+    void only_a_node_grant_affects_the_instances_of_other_teams_on_a_node() {
+        teams.user("hosts", "write node shared-*");
+        String register = "/v1/catalog/register";
+        ok(put(as("b"), register, "{'Node':'shared-1','Address':'10.0.0.2','Service':{'Service':'b-shared'}}"));
+        ok(put(as("a"), register, "{'Node':'shared-1','Address':'10.0.0.1','Service':{'Service':'a-shared','ID':'b-shared'}}"));
+        String failing = "{'Node':'shared-1','SkipNodeUpdate':true,'Check':{'Name':'dead'}}";
+
+        assertThat(List.of(
+                        put(as("a"), register, failing),
+                        put(as("a"), register, "{'Node':'shared-1','Address':'10.0.0.1'}"),
+                        put(as("a"), "/v1/catalog/deregister", "{'Node':'shared-1'}"),
+                        put(as("a"), "/v1/txn", "[{'Node':{'Verb':'delete','Node':{'Node':'shared-1'}}}]"),
+                        put(as("a"), "/v1/agent/maintenance?enable=true"),
+                        put(as("a"), "/v1/agent/check/register", "{'Name':'dead','TTL':'1m'}")))
+                .extracting(Answer::status)
+                .containsOnly(403);
+        String passing = "/v1/health/service/b-shared?passing";
+        assertThat(ok(get(as("b"), passing)).at("/0/Node/Address").asText()).isEqualTo("10.0.0.2");
+
+        ok(put(as("hosts"), register, failing));
+        assertThat(ok(get(as("b"), passing))).isEmpty();
+        ok(put(as("hosts"), "/v1/catalog/deregister", "{'Node':'shared-1'}"));
+        assertThat(ok(get(as("b"), "/v1/catalog/service/b-shared"))).isEmpty();
+    }
+
+    @Test
     void catalog_lists_are_filtered_even_if_a_response_is_cached() {
         register(as("b"), "b-secret", "b-secret");
         register(teams.root(), "public-web", "public-web");
