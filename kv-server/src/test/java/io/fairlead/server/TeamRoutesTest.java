@@ -31,7 +31,7 @@ class TeamRoutesTest {
             "/v1/agent/service/register", "{'Name':'NAME','Check':{'TTL':'1h'}}",
             "/v1/agent/check/register", "{'Name':'NAME-check','ServiceID':'NAME','TTL':'1h'}",
             "/v1/agent/check/update/{id*}", "{'Status':'passing'}",
-            "/v1/catalog/register", "{'Address':'10.0.0.1','Service':{'Service':'NAME'}}",
+            "/v1/catalog/register", "{'Node':'n','Address':'10.0.0.1','Service':{'Service':'NAME'}}",
             "/v1/catalog/deregister", "{'Node':'n','ServiceID':'NAME'}",
             "/v1/import", "[{'key':'NAME','value':'eA=='}]",
             "/v1/txn", "[{'KV':{'Verb':'set','Key':'NAME','Value':'eA=='}},{'KV':{'Verb':'get','Key':'NAME'}}]",
@@ -44,7 +44,7 @@ class TeamRoutesTest {
     /** Routes for operators, which no grant of a team allows. */
     private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
             + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake"
-            + "|GET /v1/operator/.*|(POST|PUT|DELETE) .*/console/namespaces";
+            + "|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/console/namespaces";
 
     /** Logins and the console's files name no object. Streams do not end; the tests of each protocol cover them. */
     private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events";

@@ -137,7 +137,7 @@ final class HttpCalls {
 
         @Override
         public String address() {
-            return "127.0.0.1:1";
+            return "192.0.2.1:1";
         }
 
         @Override

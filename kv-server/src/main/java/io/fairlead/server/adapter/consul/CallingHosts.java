@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -68,11 +67,17 @@ final class CallingHosts {
     /** The calling host's address; empty if a proxy hides it. */
     Optional<String> addressOf(WebRequest request) {
         String peer = hostOf(request.caller().address());
-        // A client on a member's machine is the same host, whether it uses localhost or fails over to another member.
         return Optional.ofNullable(isProxy(peer) ? forwardedFor(request) : peer)
-                .map(address -> LOCAL_HOST.contains(address)
-                        ? Objects.requireNonNullElse(registry.ownAddress(), "127.0.0.1")
-                        : address);
+                .map(address -> LOCAL_HOST.contains(address) ? localHost() : address);
+    }
+
+    /**
+     * A client on a member's machine is the same host whether it uses localhost or fails over to another member. Members
+     * on different loopback addresses share one machine.
+     */
+    private String localHost() {
+        String own = registry.ownAddress();
+        return own == null || own.startsWith("127.") ? "127.0.0.1" : own;
     }
 
     private boolean isProxy(String host) {

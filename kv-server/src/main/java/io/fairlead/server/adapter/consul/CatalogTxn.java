@@ -127,7 +127,9 @@ final class CatalogTxn {
         }
         return !hasKeys
                 ? completedFuture(true)
-                : prepare().thenApply(again -> again.isPresent() && again.get().result().equals(prepared.result()));
+                : prepare()
+                        .thenApply(again ->
+                                again.isPresent() && again.get().result().equals(prepared.result()));
     }
 
     private final class Evaluation {

@@ -68,7 +68,7 @@ final class ConsulCatalogRoutes {
                                 .handle(request),
                         FILTER,
                         NODE_META)
-                .add("GET", "/catalog/service/{name*}", queries.ofService(this::service), FILTER, NODE_META, TAG)
+                .add("GET", "/catalog/service/{name}", queries.ofService(this::service), FILTER, NODE_META, TAG)
                 .add(
                         "GET",
                         "/catalog/nodes",
@@ -77,20 +77,20 @@ final class ConsulCatalogRoutes {
                         NODE_META)
                 .add(
                         "GET",
-                        "/catalog/node/{name*}",
+                        "/catalog/node/{name}",
                         queries.ofCatalog(Audience.KNOWN_HOSTS, view -> node(view, true)),
                         FILTER)
                 .add(
                         "GET",
-                        "/catalog/node-services/{name*}",
+                        "/catalog/node-services/{name}",
                         queries.ofCatalog(Audience.KNOWN_HOSTS, view -> node(view, false)),
                         FILTER)
-                .add("GET", "/health/service/{name*}", queries.ofService(this::health), FILTER, NODE_META, TAG)
-                .add("GET", "/health/checks/{name*}", queries.ofService(this::serviceChecks), FILTER, NODE_META)
-                .add("GET", "/health/node/{name*}", queries.ofCatalog(Audience.KNOWN_HOSTS, this::nodeChecks), FILTER)
+                .add("GET", "/health/service/{name}", queries.ofService(this::health), FILTER, NODE_META, TAG)
+                .add("GET", "/health/checks/{name}", queries.ofService(this::serviceChecks), FILTER, NODE_META)
+                .add("GET", "/health/node/{name}", queries.ofCatalog(Audience.KNOWN_HOSTS, this::nodeChecks), FILTER)
                 .add(
                         "GET",
-                        "/health/state/{name*}",
+                        "/health/state/{state}",
                         queries.ofCatalog(Audience.KNOWN_HOSTS, this::checksInState),
                         FILTER,
                         NODE_META);
@@ -259,7 +259,7 @@ final class ConsulCatalogRoutes {
     /** A node with its services, as an object by ID or as an array. */
     private Document node(View view, boolean isById) {
         FilterExpression filter = FilterExpression.of(view.request());
-        Node node = view.node(CatalogQueries.requireName(view.request(), "node name"));
+        Node node = view.node(view.request().parameter("name"));
         if (node == null) {
             return Document.of(WebResponse.json(200, isById ? "null" : "{\"Node\":null,\"Services\":null}"));
         }
@@ -312,12 +312,12 @@ final class ConsulCatalogRoutes {
     }
 
     private Document nodeChecks(View view) {
-        Node node = view.node(CatalogQueries.requireName(view.request(), "node name"));
+        Node node = view.node(view.request().parameter("name"));
         return checks(view, node == null ? Stream.empty() : checksOn(view, node), any -> true);
     }
 
     private Document checksInState(View view) {
-        String state = CatalogQueries.requireName(view.request(), "check state");
+        String state = view.request().parameter("state");
         return checks(
                 view,
                 selectedNodes(view).flatMap(node -> checksOn(view, node)),

@@ -12,21 +12,20 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
-import io.fairlead.server.replica.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -301,7 +300,11 @@ final class KvRoutes {
         BiFunction<KvTxnResult, CatalogTxn.Outcome, WebResponse> render = (outcome, ofCatalog) ->
                 txnResponse(outcome, catalog, ofCatalog, isReadOnly ? QueryMeta.of(replica, freshness) : null);
         return (catalog.isEmpty()
-                        ? keys.transact(request.caller(), operations, freshness, outcome -> render.apply(outcome, CatalogTxn.Outcome.NONE))
+                        ? keys.transact(
+                                request.caller(),
+                                operations,
+                                freshness,
+                                outcome -> render.apply(outcome, CatalogTxn.Outcome.NONE))
                         : keys.transact(request.caller(), operations, catalog, render))
                 .thenApply(response -> {
                     Rights rights = replica.rights(request.caller());
@@ -340,9 +343,11 @@ final class KvRoutes {
     private static WebResponse txnResponse(
             KvTxnResult outcome, CatalogTxn catalog, CatalogTxn.Outcome ofCatalog, @Nullable QueryMeta meta) {
         SortedMap<Integer, String> failures = new TreeMap<>(ofCatalog.failures());
-        outcome.failures().forEach(one -> failures.put(catalog.positionOfKeyOperation(one.operationIndex()), one.message()));
+        outcome.failures()
+                .forEach(one -> failures.put(catalog.positionOfKeyOperation(one.operationIndex()), one.message()));
         ArrayNode errors = Json.MAPPER.createArrayNode();
-        failures.forEach((position, what) -> errors.addObject().put("OpIndex", position).put("What", what));
+        failures.forEach(
+                (position, what) -> errors.addObject().put("OpIndex", position).put("What", what));
         Stream<Map.Entry<Integer, JsonStream.Part>> ofKeys = outcome.results().stream()
                 .map(result -> Map.entry(catalog.positionOfKeyOperation(result.operationIndex()), json -> {
                     json.writeStartObject();
@@ -358,7 +363,9 @@ final class KvRoutes {
         Stream<JsonStream.Part> results = !errors.isEmpty()
                 ? Stream.of(JsonGenerator::writeNull)
                 : JsonStream.array(
-                        catalog.isEmpty() ? ofKeys : Stream.concat(ofKeys, others).sorted(Map.Entry.comparingByKey()),
+                        catalog.isEmpty()
+                                ? ofKeys
+                                : Stream.concat(ofKeys, others).sorted(Map.Entry.comparingByKey()),
                         (json, result) -> result.getValue().writeTo(json));
         JsonStream whole = new JsonStream(JsonStream.between(
                 json -> {

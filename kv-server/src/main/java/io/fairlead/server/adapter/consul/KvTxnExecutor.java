@@ -26,16 +26,16 @@ import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.WritePlan;
 import io.fairlead.server.service.registry.RegistryEditor.Prepared;
 import java.util.ArrayList;
-import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes Consul transactions atomically; a request for a single key is a transaction with one operation. The
@@ -166,22 +166,26 @@ final class KvTxnExecutor {
             List<KvOperation> operations,
             CatalogTxn catalog,
             BiFunction<KvTxnResult, CatalogTxn.Outcome, WebResponse> render) {
-        return OptimisticUpdate.run("the keys or the catalog", attempt -> catalog.prepare()
-                .thenCompose(prepared -> {
+        return OptimisticUpdate.run(
+                "the keys or the catalog",
+                attempt -> catalog.prepare().thenCompose(prepared -> {
                     if (prepared.isEmpty()) {
                         return completedFuture(Optional.<WebResponse>empty());
                     }
                     TxnMemory memory = new TxnMemory(replica.memory());
                     return read(caller, operations, Freshness.LINEARIZABLE, memory)
                             .thenComposeAsync(
-                                    input -> attempt(caller, operations, input, memory, true, attempt > 1, prepared.get()),
+                                    input -> attempt(
+                                            caller, operations, input, memory, true, attempt > 1, prepared.get()),
                                     memory::execute)
                             .thenCompose(result -> result.isEmpty()
                                     ? completedFuture(result)
-                                    : catalog.confirm(prepared.get(), result.get().revision(), !operations.isEmpty())
+                                    : catalog.confirm(
+                                                    prepared.get(), result.get().revision(), !operations.isEmpty())
                                             .thenApply(holds -> result.filter(any -> holds)))
                             .thenApplyAsync(
-                                    result -> result.map(keys -> render.apply(keys, prepared.get().result())),
+                                    result -> result.map(keys ->
+                                            render.apply(keys, prepared.get().result())),
                                     memory::execute)
                             .whenComplete((any, failure) -> memory.close());
                 }));
@@ -216,7 +220,8 @@ final class KvTxnExecutor {
             @Nullable Prepared<CatalogTxn.Outcome> catalog) {
         ConsulKvSnapshot snapshot = input.snapshot;
         KvTxnEvaluation evaluation = new KvTxnEvaluation(layout, snapshot, operations, key -> false, memory);
-        if (evaluation.result().isFailed() || (catalog != null && !catalog.result().failures().isEmpty())) {
+        if (evaluation.result().isFailed()
+                || (catalog != null && !catalog.result().failures().isEmpty())) {
             return completedFuture(Optional.of(evaluation.result()));
         }
         boolean isUpgraded = replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
@@ -242,7 +247,8 @@ final class KvTxnExecutor {
                 ? keys
                 : keys.toBuilder()
                         .mergeFrom(catalog.write())
-                        .setIgnoresQuota(keys.getIgnoresQuota() && catalog.write().getIgnoresQuota())
+                        .setIgnoresQuota(
+                                keys.getIgnoresQuota() && catalog.write().getIgnoresQuota())
                         .build();
         return AtomicWrites.execute(replica, effectiveCaller(caller, write, isUpgraded), write)
                 .thenApplyAsync(

@@ -51,7 +51,10 @@ class ConsulNodesTest {
     }
 
     private List<String> values(String path, String pointer) {
-        return get("127.0.0.1", path).valueStream().map(one -> one.at(pointer).asText()).toList();
+        return get("127.0.0.1", path)
+                .valueStream()
+                .map(one -> one.at(pointer).asText())
+                .toList();
     }
 
     private List<String> passing(String service) {
@@ -59,7 +62,8 @@ class ConsulNodesTest {
     }
 
     private List<String> nativeHosts(String service) {
-        return ok(http.send("GET", "/registry/v1/services/" + service + "/resolve?count=10")).findValuesAsText("host");
+        return ok(http.send("GET", "/registry/v1/services/" + service + "/resolve?count=10"))
+                .findValuesAsText("host");
     }
 
     @Test
@@ -138,7 +142,8 @@ class ConsulNodesTest {
         change("10.5.0.2", "agent/maintenance?enable=false", "");
         change("10.5.0.1", "agent/check/deregister/disk", "");
         assertThat(passing("placed")).hasSize(3);
-        assertThat(http.send("GET", "/registry/v1/services?namespace=@nodes").body()).doesNotContain("10.5.0");
+        assertThat(http.send("GET", "/registry/v1/services?namespace=@nodes").body())
+                .doesNotContain("10.5.0");
     }
 
     @Test
@@ -150,7 +155,8 @@ class ConsulNodesTest {
                             .formatted(node, node));
         }
         assertThat(passing("pg")).isEmpty();
-        assertThat(values("health/checks/pg?node-meta=rack:db2", "/Definition/Interval")).containsExactly("1m30s");
+        assertThat(values("health/checks/pg?node-meta=rack:db2", "/Definition/Interval"))
+                .containsExactly("1m30s");
 
         catalog("register", "{'Node':'db1','Address':'10.6.0.2'}");
         catalog("deregister", "{'Node':'db1','CheckID':'up'}");
@@ -173,7 +179,9 @@ class ConsulNodesTest {
 
         assertThat(refused.body()).contains("Missing service registration");
         assertThat(get(NO_HOST, "catalog/node/half").isNull()).isTrue();
-        assertThat(put("10.7.0.1", "agent/service/register", "{'Name':'a','Chek':{'TTL':'1m'}}").body()).contains("\"Chek\"");
+        assertThat(put("10.7.0.1", "agent/service/register", "{'Name':'a','Chek':{'TTL':'1m'}}")
+                        .body())
+                .contains("\"Chek\"");
     }
 
     @Test
@@ -182,7 +190,8 @@ class ConsulNodesTest {
         catalog("register", "{'Node':'app-1','Address':'10.8.0.1'}");
         register("10.8.0.1", "{'Name':'named','ID':'later'}");
 
-        assertThat(get("10.8.0.1", "agent/self").at("/Config/NodeName").asText()).isEqualTo("app-1");
+        assertThat(get("10.8.0.1", "agent/self").at("/Config/NodeName").asText())
+                .isEqualTo("app-1");
         change("10.8.0.1", "agent/service/deregister/early", "");
         assertThat(passing("named")).containsExactly("app-1");
     }
@@ -192,7 +201,8 @@ class ConsulNodesTest {
         String member = get("127.0.0.1", "agent/self").at("/Config/NodeName").asText();
 
         assertThat(passing("consul")).containsExactly(member);
-        assertThat(get("10.8.1.1", "catalog/node/10.8.1.1").at("/Node/Address").asText()).isEqualTo("10.8.1.1");
+        assertThat(get("10.8.1.1", "catalog/node/10.8.1.1").at("/Node/Address").asText())
+                .isEqualTo("10.8.1.1");
         assertThat(get("10.8.1.2", "catalog/node/10.8.1.1").isNull()).isTrue();
     }
 
@@ -201,7 +211,8 @@ class ConsulNodesTest {
         register("10.10.0.1", "{'Name':'watched','Check':{'TTL':'10m'}}");
         String path = "/v1/health/service/watched";
         long index = indexOf(http.send("GET", path));
-        CompletableFuture<Answer> blocked = CompletableFuture.supplyAsync(() -> http.send("GET", path + "?index=" + index));
+        CompletableFuture<Answer> blocked =
+                CompletableFuture.supplyAsync(() -> http.send("GET", path + "?index=" + index));
 
         catalog("register", "{'Node':'unrelated','Address':'10.10.0.2','Service':{'Service':'unrelated'}}");
         long names = indexOf(http.send("GET", "/v1/catalog/services"));
@@ -224,8 +235,10 @@ class ConsulNodesTest {
         assertThat(passing("in-txn")).isEmpty();
 
         JsonNode results = ok(put(NO_HOST, "txn", "[" + operations + "]")).path("Results");
-        assertThat(results.valueStream().map(one -> one.fieldNames().next())).containsExactly("Node", "KV", "Service", "Check");
-        assertThat(results.findValuesAsText("ModifyIndex")).containsOnly(values("catalog/service/in-txn", "/ModifyIndex").get(0));
+        assertThat(results.valueStream().map(one -> one.fieldNames().next()))
+                .containsExactly("Node", "KV", "Service", "Check");
+        assertThat(results.findValuesAsText("ModifyIndex"))
+                .containsOnly(values("catalog/service/in-txn", "/ModifyIndex").get(0));
         assertThat(put(NO_HOST, "txn", "[" + operations + "]").body()).contains("index is stale");
 
         JsonNode removal = ok(put(

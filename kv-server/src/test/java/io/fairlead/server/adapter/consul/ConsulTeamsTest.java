@@ -186,7 +186,10 @@ class ConsulTeamsTest {
         teams.user("hosts", "write node shared-*");
         String register = "/v1/catalog/register";
         ok(put(as("b"), register, "{'Node':'shared-1','Address':'10.0.0.2','Service':{'Service':'b-shared'}}"));
-        ok(put(as("a"), register, "{'Node':'shared-1','Address':'10.0.0.1','Service':{'Service':'a-shared','ID':'b-shared'}}"));
+        ok(put(
+                as("a"),
+                register,
+                "{'Node':'shared-1','Address':'10.0.0.1','Service':{'Service':'a-shared','ID':'b-shared'}}"));
         String failing = "{'Node':'shared-1','SkipNodeUpdate':true,'Check':{'Name':'dead'}}";
 
         assertThat(List.of(
