@@ -171,6 +171,9 @@ public final class XdsAdapter {
         private final AtomicReference<@Nullable Runnable> endCount = new AtomicReference<>();
         private volatile boolean hasEnded;
 
+        /** Null until the first request, the only one that has to identify the client. Used on the connection's thread. */
+        private XdsResources.@Nullable Localities localities;
+
         /** 0 until the first read. A stream that is not read must not keep a snapshot alive. */
         private volatile long lastGeneration;
 
@@ -234,11 +237,12 @@ public final class XdsAdapter {
             try {
                 if (request instanceof Xds.DiscoveryRequest stateOfTheWorld) {
                     update(
+                            stateOfTheWorld.getNode(),
                             stateOfTheWorld.getTypeUrl(),
                             stateOfTheWorld.getErrorDetail(),
                             one -> one.update(stateOfTheWorld));
                 } else if (request instanceof Xds.DeltaDiscoveryRequest delta) {
-                    update(delta.getTypeUrl(), delta.getErrorDetail(), one -> one.update(delta));
+                    update(delta.getNode(), delta.getTypeUrl(), delta.getErrorDetail(), one -> one.update(delta));
                 }
                 refresh();
             } catch (LimitExceededException e) {
@@ -246,14 +250,19 @@ public final class XdsAdapter {
             }
         }
 
-        private void update(String requestedType, Xds.Rejection rejection, Consumer<XdsSubscription> change) {
+        private void update(
+                Xds.Node node, String requestedType, Xds.Rejection rejection, Consumer<XdsSubscription> change) {
+            if (localities == null) {
+                localities = XdsResources.Localities.forClient(node);
+            }
             if (lastGeneration != 0 && !rejection.getMessage().isEmpty()) {
                 logRejection(caller, rejection.getMessage());
             }
             String type = onlyType.isEmpty() ? requestedType : onlyType;
             if (TYPES.contains(type)) {
                 XdsSubscription existing = subscriptions.get(type);
-                XdsSubscription subscription = existing == null ? new XdsSubscription(type, budget, memory) : existing;
+                XdsSubscription subscription =
+                        existing == null ? new XdsSubscription(type, localities, budget, memory) : existing;
                 change.accept(subscription);
                 subscriptions.put(type, subscription); // Before its first request, it would look like a wildcard.
             }

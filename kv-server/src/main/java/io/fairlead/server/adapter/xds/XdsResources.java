@@ -8,6 +8,7 @@ import com.google.protobuf.UInt32Value;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.xds.proto.Xds;
 import io.fairlead.server.adapter.xds.proto.Xds.LbEndpoint.HealthStatus;
+import io.fairlead.server.adapter.xds.proto.Xds.LocalityLbEndpoints.Locality;
 import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.service.registry.DomainNameIndex;
 import io.fairlead.server.service.registry.Instance;
@@ -21,6 +22,7 @@ import io.fairlead.server.service.registry.WeightScaler;
 import io.netty.util.NetUtil;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,11 +46,35 @@ final class XdsResources {
 
     private static final int CACHED_OVERHEAD_BYTES = 400;
 
+    private static final Comparator<Locality> LOCALITY_ORDER =
+            Comparator.comparing(Locality::getZone).thenComparing(Locality::getSubZone);
+
     private final DomainNameIndex names;
     private final RegistrySnapshot visible;
     private final long generation;
     private final BudgetedCache<List<String>, Cached> cache;
     private @Nullable List<String> clusterNames;
+
+    /** How the endpoints of a service are grouped into localities. */
+    enum Localities {
+        /** For Envoy, which applies the weights of endpoints. Its zone-aware routing needs whole zones. */
+        BY_ZONE,
+
+        /** For gRPC, which applies only the weights of localities, and uses the endpoints of each in turn (gRFC A27). */
+        BY_ZONE_AND_WEIGHT;
+
+        static Localities forClient(Xds.Node node) {
+            return node.getUserAgentName().equals("envoy") ? BY_ZONE : BY_ZONE_AND_WEIGHT;
+        }
+
+        /** Depends on no other instance, because a client reconnects to an endpoint whose locality changes. */
+        private Locality of(Instance instance) {
+            return Locality.newBuilder()
+                    .setZone(instance.zone())
+                    .setSubZone(this == BY_ZONE || instance.weight() == 1 ? "" : "weight-" + instance.weight())
+                    .build();
+        }
+    }
 
     /** A resource and the service that it was built from, if any. The cache must not keep old instances alive. */
     record Cached(Xds.Resource resource, @Nullable WeakReference<Service> source) {
@@ -127,16 +153,19 @@ final class XdsResources {
     }
 
     /** Returns a resource for any name; an unknown service has no endpoints. */
-    Xds.Resource get(String type, String name) {
+    Xds.Resource get(String type, String name, Localities localities) {
         Service service = type.equals(ENDPOINTS) ? find(name) : null;
         // The empty resource of a user who may not read a service must not displace that of the others.
-        List<String> key = List.of(type, name, service == null ? "absent" : "present");
+        List<String> key = List.of(type, name, service == null ? "absent" : localities.name());
         Cached cached = cache.get(key);
         if (cached != null && cached.isBuiltFrom(service)) {
             return cached.resource;
         }
         Any content = any(
-                type, type.equals(LISTENER) ? listener(name) : type.equals(CLUSTER) ? cluster(name) : endpoints(name));
+                type,
+                type.equals(LISTENER)
+                        ? listener(name)
+                        : type.equals(CLUSTER) ? cluster(name) : endpoints(name, localities));
         // The version is a content hash, so that it is the same on every member.
         Xds.Resource resource = Xds.Resource.newBuilder()
                 .setName(name)
@@ -188,23 +217,24 @@ final class XdsResources {
         return cluster.build();
     }
 
-    private Xds.ClusterLoadAssignment endpoints(String name) {
+    private Xds.ClusterLoadAssignment endpoints(String name, Localities localities) {
         Collection<Instance> instances = instancesWithUniqueAddress(find(name));
         ToIntFunction<Instance> weight = WeightScaler.toIntegers(instances, MAX_WEIGHT);
         Xds.ClusterLoadAssignment.Builder assignment =
                 Xds.ClusterLoadAssignment.newBuilder().setClusterName(name);
         instances.stream()
-                .collect(Collectors.groupingBy(Instance::zone, TreeMap::new, Collectors.toList()))
-                .forEach((zone, zoneInstances) -> {
-                    Xds.LocalityLbEndpoints.Builder locality = assignment.addEndpointsBuilder();
-                    locality.getLocalityBuilder().setZone(zone);
+                .collect(
+                        Collectors.groupingBy(localities::of, () -> new TreeMap<>(LOCALITY_ORDER), Collectors.toList()))
+                .forEach((key, members) -> {
+                    Xds.LocalityLbEndpoints.Builder locality =
+                            assignment.addEndpointsBuilder().setLocality(key);
                     locality.setLoadBalancingWeight(UInt32Value.of(Math.max(
                             1,
-                            zoneInstances.stream()
+                            members.stream()
                                     .filter(Instance::isAvailable)
                                     .mapToInt(weight)
                                     .sum())));
-                    for (Instance instance : zoneInstances) {
+                    for (Instance instance : members) {
                         locality.addLbEndpointsBuilder()
                                 .setHealthStatus(health(instance))
                                 .setLoadBalancingWeight(UInt32Value.of(weight.applyAsInt(instance)))

@@ -30,6 +30,7 @@ final class XdsSubscription {
     private static final int MAX_VERSION_LENGTH = 36;
 
     private final String type;
+    private final XdsResources.Localities localities;
     private final MemoryBudget budget;
     private final MemoryBudget.Account memory;
 
@@ -62,8 +63,9 @@ final class XdsSubscription {
             long releasedBytes) {}
 
     /** {@code memory} is the account of the stream, which closes it. */
-    XdsSubscription(String type, MemoryBudget budget, MemoryBudget.Account memory) {
+    XdsSubscription(String type, XdsResources.Localities localities, MemoryBudget budget, MemoryBudget.Account memory) {
         this.type = type;
+        this.localities = localities;
         this.budget = budget;
         this.memory = memory;
     }
@@ -191,7 +193,7 @@ final class XdsSubscription {
         long responseBytes = 0;
         sentVersions = new HashMap<>();
         for (String name : wantedNames) {
-            Xds.Resource resource = resources.get(type, name);
+            Xds.Resource resource = resources.get(type, name, localities);
             sentVersions.put(name, resource.getVersion());
             if (sendsAll || !resource.getVersion().equals(before.get(name))) {
                 toSend.add(resource);

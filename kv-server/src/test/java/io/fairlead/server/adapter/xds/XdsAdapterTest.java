@@ -17,6 +17,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.xds.XdsNameResolverProvider;
+import io.grpc.xds.shaded.io.envoyproxy.envoy.config.core.v3.Node;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryRequest;
@@ -41,13 +42,13 @@ class XdsAdapterTest {
 
     /** The service that is looked for is the cluster itself: each answer says which member has given it. */
     @Test
-    void grpc_calls_the_instances_and_leaves_one_that_drains() {
+    void grpc_calls_the_instances_by_weight_and_leaves_one_that_drains() {
         try (EmbeddedKv kv = EmbeddedKv.builder().members(3).start()) {
             EmbeddedMember leader = AdapterSupport.leader(kv);
             List<EmbeddedMember> others =
                     kv.members().stream().filter(member -> member != leader).toList();
             HttpTester http = AdapterSupport.http(others.get(0));
-            others.forEach(member -> eventually(() -> offer(http, member, "UP")));
+            others.forEach(member -> eventually(() -> offer(http, member, "UP", 1)));
             XdsNameResolverProvider resolver = XdsNameResolverProvider.createForTest(
                     "fleet",
                     Map.of(
@@ -64,8 +65,13 @@ class XdsAdapterTest {
                     .build();
             try {
                 eventually(() -> assertThat(answering(channel)).hasSize(2));
+                offer(http, others.get(0), "UP", 9);
+                long light = others.get(1).server().replica().memberId();
+                // 20 are expected, and 100 without weights.
+                eventually(() -> assertThat(responders(channel).limit(200).filter(id -> id == light))
+                        .hasSizeBetween(5, 45));
                 leader.kill();
-                eventually(() -> offer(http, others.get(0), "DRAINING"));
+                eventually(() -> offer(http, others.get(0), "DRAINING", 9));
                 eventually(() -> assertThat(answering(channel))
                         .containsExactly(others.get(1).server().replica().memberId()));
             } finally {
@@ -75,26 +81,29 @@ class XdsAdapterTest {
         }
     }
 
-    private static void offer(HttpTester http, EmbeddedMember member, String status) {
+    private static void offer(HttpTester http, EmbeddedMember member, String status, int weight) {
         AdapterSupport.register(
                 http,
                 "store",
                 member.name(),
-                "'host':'127.0.0.1','port':" + member.endpoint().getPort() + ",'status':'" + status + "'");
+                "'host':'127.0.0.1','port':" + member.endpoint().getPort() + ",'weight':" + weight + ",'status':'"
+                        + status + "'");
     }
 
     private static Set<Long> answering(ManagedChannel channel) {
+        return responders(channel).limit(20).collect(Collectors.toSet());
+    }
+
+    private static Stream<Long> responders(ManagedChannel channel) {
         RangeRequest any = RangeRequest.newBuilder()
                 .setKey(TestMember.utf8("x"))
                 .setSerializable(true)
                 .build();
         return Stream.generate(() -> KVGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(30, TimeUnit.SECONDS)
-                        .range(any)
-                        .getHeader()
-                        .getMemberId())
-                .limit(20)
-                .collect(Collectors.toSet());
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .range(any)
+                .getHeader()
+                .getMemberId());
     }
 
     @Test
@@ -128,6 +137,39 @@ class XdsAdapterTest {
 
             stream.send(request.toBuilder().addResourceNames("x".repeat(5_000)).build());
             assertThat(stream.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        }
+    }
+
+    @Test
+    void envoy_gets_one_locality_per_zone_and_grpc_one_per_zone_and_weight() throws Exception {
+        try (TestMember member = new TestMember()) {
+            HttpTester http = new HttpTester(member.port());
+            AdapterSupport.register(http, "orders", "a", "'host':'192.0.2.1','weight':3,'zone':'east'");
+            AdapterSupport.register(http, "orders", "b", "'host':'192.0.2.2','weight':3,'zone':'east'");
+            AdapterSupport.register(http, "orders", "c", "'host':'192.0.2.3','zone':'east'");
+            AdapterSupport.register(http, "orders", "d", "'host':'192.0.2.4','weight':3,'zone':'east','status':'DOWN'");
+
+            assertThat(localities(member, "envoy")).containsExactly("east/ 7");
+            assertThat(localities(member, "gRPC Go")).containsExactly("east/ 1", "east/weight-3.0 6");
+        }
+    }
+
+    private static List<String> localities(TestMember member, String userAgent) throws Exception {
+        try (var stream = member.stream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
+            stream.send(DiscoveryRequest.newBuilder()
+                    .setNode(Node.newBuilder().setUserAgentName(userAgent))
+                    .setTypeUrl(CLUSTERS)
+                    .build());
+            assertThat(stream.next().getResourcesList()).hasSize(1);
+            stream.send(DiscoveryRequest.newBuilder()
+                    .setTypeUrl(ENDPOINTS)
+                    .addResourceNames("orders")
+                    .build());
+            return stream.next().getResources(0).unpack(ClusterLoadAssignment.class).getEndpointsList().stream()
+                    .map(one -> one.getLocality().getZone() + "/"
+                            + one.getLocality().getSubZone() + " "
+                            + one.getLoadBalancingWeight().getValue())
+                    .toList();
         }
     }
 

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class XdsLimitsTest {
     private final MemoryBudget budget = new MemoryBudget(4 << 20, () -> 0);
-    private final XdsSubscription subscription =
-            new XdsSubscription(XdsResources.ENDPOINTS, budget, budget.open(Use.SUBSCRIPTIONS));
+    private final XdsSubscription subscription = new XdsSubscription(
+            XdsResources.ENDPOINTS, XdsResources.Localities.BY_ZONE, budget, budget.open(Use.SUBSCRIPTIONS));
 
     private static List<String> names(int count, int length) {
         return IntStream.range(0, count).mapToObj(i -> i + "x".repeat(length)).toList();
