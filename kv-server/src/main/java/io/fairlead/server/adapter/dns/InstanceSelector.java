@@ -65,9 +65,12 @@ final class InstanceSelector {
     /** Only instances that were registered through Consul's API have a second weight. */
     private double weightOf(RegisteredInstance registered) {
         Instance instance = registered.instance();
-        return instance.extras().containsKey(ConsulAttributes.WARNING_WEIGHT) && isWarning(registered)
-                ? ConsulAttributes.warningWeight(instance)
-                : instance.weight();
+        if (!instance.extras().containsKey(ConsulAttributes.WARNING_WEIGHT) || !isWarning(registered)) {
+            return instance.weight();
+        }
+        // A warning must not bring more traffic to an instance than an operator has allowed.
+        int warning = ConsulAttributes.warningWeight(instance);
+        return instance.overridesOrNone().weight() == null ? warning : Math.min(warning, instance.weight());
     }
 
     private boolean isWarning(RegisteredInstance registered) {

@@ -21,6 +21,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.TextParseException;
+import org.xbill.DNS.Type;
 
 /**
  * Builds the records that all zones have.
@@ -118,7 +119,8 @@ record RecordFactory(Name origin, long ttlSeconds, String addressDomain) {
                         servers.stream().map(server -> new NSRecord(origin, DClass.IN, ttlSeconds, server.name))),
                 sent -> servers.stream()
                         .filter(server -> sent.stream().anyMatch(one -> server.name.equals(one.getAdditionalName())))
-                        .flatMap(server -> server.records.stream()));
+                        .flatMap(server -> server.records.stream())
+                        .filter(one -> one.getType() != Type.TXT));
     }
 
     /** The SOA record, which also sets the TTL for negative caching. */

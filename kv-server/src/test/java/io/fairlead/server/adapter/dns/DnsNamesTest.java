@@ -17,6 +17,7 @@ import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Section;
 
 /** Consul's names, and the size of responses over UDP. */
@@ -42,6 +43,13 @@ class DnsNamesTest {
         agent(http, "'Name':'db','Address':'db.example.org','Port':5432");
         agent(http, "'Name':'alias','Address':'blue.web.service.consul'");
         agent(http, "'Name':'loop','Address':'loop.service.consul'");
+        catalog("'Node':'Rack1.example','ID':'40e4a748-2192-161a-0510-9bf59fe950b5','Address':'203.0.113.1',"
+                + "'NodeMeta':{'env':'prod','rfc1035-note':'plain text'},'Check':{'Name':'disk','Status':'warning'},"
+                + "'Service':{'Service':'cache','Port':6379,'Weights':{'Passing':5,'Warning':0}}");
+        catalog("'Node':'broken','Address':'203.0.113.2','Check':{'Name':'disk','Status':'critical'},"
+                + "'Service':{'Service':'cache','Port':6379}");
+        catalog("'Node':'six','Address':'2001:db8::6'");
+        catalog("'Node':'hosted','Address':'host.example.org'");
         for (int i = 0; i < 40; i++) {
             AdapterSupport.register(http, "many", "i" + i, "'host':'198.51.100." + i + "','port':80");
         }
@@ -54,6 +62,10 @@ class DnsNamesTest {
 
     private static void agent(HttpTester http, String fields) {
         put(http, "agent/service/register", "{" + fields + "}");
+    }
+
+    private static void catalog(String fields) {
+        put(http, "catalog/register", "{" + fields + "}");
     }
 
     private static void put(HttpTester http, String path, String body) {
@@ -85,6 +97,15 @@ class DnsNamesTest {
             db.service.consul             | SRV   | 1 1 5432 db.example.org.
             alias.service.consul          | A     | 192.0.2.1; blue.web.service.consul.
             loop.service.consul           | A     | loop.service.consul.
+            cache.service.consul          | SRV   | 1 0 6379 Rack1.example.node.east.consul.
+            rack1.example.node.consul     | A     | 203.0.113.1
+            rack1.example.node.east.consul| TXT   | env=prod; plain text
+            broken.node.consul            | A     | 203.0.113.2
+            six.node.consul               | A     | NOERROR
+            six.node.consul               | AAAA  | 2001:db8:0:0:0:0:0:6
+            hosted.node.consul            | A     | host.example.org.
+            2.113.0.203.in-addr.arpa      | PTR   | broken.node.east.consul.
+            1.2.0.192.in-addr.arpa        | PTR   | web.service.east.consul.
             absent.node.consul            | A     | NXDOMAIN
             web.query.consul              | A     | NXDOMAIN
             consul.service.consul         | A     | 127.0.0.1
@@ -103,6 +124,32 @@ class DnsNamesTest {
     @CsvSource({"web.service.consul", "web.public.fairlead"})
     void an_instance_in_the_warning_state_has_its_warning_weight(String name) throws IOException {
         assertThat(dns.answers(name, "SRV")).contains("1 2 81 c0000202.addr.");
+    }
+
+    @Test
+    void a_node_is_found_by_its_id_and_its_ipv6_address() throws IOException {
+        assertThat(dns.answers("40e4a748-2192-161a-0510-9bf59fe950b5.node.consul", "A"))
+                .isEqualTo("203.0.113.1");
+        assertThat(dns.answers(ReverseMap.fromAddress("2001:db8::6").toString(), "PTR"))
+                .isEqualTo("six.node.east.consul.");
+    }
+
+    @Test
+    void an_srv_response_has_the_address_and_metadata_of_the_node() throws IOException {
+        assertThat(DnsTester.data(dns.query("cache.service.consul", "SRV", null), Section.ADDITIONAL))
+                .isEqualTo("203.0.113.1; env=prod; plain text");
+    }
+
+    @Test
+    void an_operators_lower_weight_also_applies_in_the_warning_state() throws IOException {
+        agent(
+                http,
+                "'Name':'canary','Address':'192.0.2.30','Port':80,'Weights':{'Passing':9,'Warning':5},'Check':{'TTL':'1h','Status':'warning'}");
+        assertThat(http.send("PATCH", "/registry/v1/services/canary/instances/canary", "{\"weight\":2}")
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(dns.answers("canary.service.consul", "SRV")).startsWith("1 2 80 ");
     }
 
     @Test

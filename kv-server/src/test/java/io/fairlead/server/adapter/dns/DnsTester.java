@@ -44,7 +44,7 @@ record DnsTester(EmbeddedMember member) {
 
     static String data(Message response, int section) {
         return response.getSection(section).stream()
-                .map(Record::rdataToString)
+                .map(one -> one.rdataToString().replace("\"", ""))
                 .sorted()
                 .collect(Collectors.joining("; "));
     }
