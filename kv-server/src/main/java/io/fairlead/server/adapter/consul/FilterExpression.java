@@ -311,13 +311,14 @@ final class FilterExpression {
         }
 
         private Predicate<JsonNode> contains(Selector field, String value, boolean isNot) {
-            return test(field.refuse("In", FieldType.OBJECT, FieldType.NUMBER, FieldType.BOOLEAN), isNot, false, within -> {
-                if (within.isContainerNode()) {
-                    return within.isObject() ? within.has(value) : hasElement(within, value);
-                }
-                spend(within.asText("").length() * (1L + value.length() / 4));
-                return within.asText("").contains(value);
-            });
+            return test(
+                    field.refuse("In", FieldType.OBJECT, FieldType.NUMBER, FieldType.BOOLEAN), isNot, false, within -> {
+                        if (within.isContainerNode()) {
+                            return within.isObject() ? within.has(value) : hasElement(within, value);
+                        }
+                        spend(within.asText("").length() * (1L + value.length() / 4));
+                        return within.asText("").contains(value);
+                    });
         }
 
         /**

@@ -1,0 +1,144 @@
+package io.fairlead.server.adapter.consul;
+
+import static io.fairlead.server.adapter.consul.RandomConsulRequests.HOSTS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.adapter.consul.IntendedDifference.Mismatch;
+import io.fairlead.server.adapter.consul.RandomConsulRequests.Request;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.EmbeddedMember;
+import io.fairlead.server.embedded.KvCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends the same random requests from three hosts to a real Consul and to Fairlead, and accepts only the {@link
+ * IntendedDifference}s. {@code -Dconsul.seeds=100} runs more sequences, and {@code -Dconsul.seed=N} sets the first.
+ */
+@Tag("extended")
+@KvCluster
+class ConsulDifferentialTest {
+    private static final int FIRST_SEED = Integer.getInteger("consul.seed", 1);
+    private static final int SEEDS = Integer.getInteger("consul.seeds", 3);
+    private static final int REQUESTS = 300;
+
+    /** The first example of each kind of mismatch. */
+    private final Map<String, String> findings = new LinkedHashMap<>();
+
+    @Test
+    void responses_differ_from_those_of_consul_only_as_intended(EmbeddedKv kv, @TempDir Path directory)
+            throws IOException {
+        assumeTrue(RealConsul.isInstalled(), "consul is not on the PATH");
+        EmbeddedMember member = kv.members().get(0);
+        try (RealConsul real = new RealConsul()) {
+            for (String host : HOSTS) {
+                real.start(directory, host, host.equals(HOSTS.get(0)) ? member.name() : host);
+            }
+            ComparedServer consul = new ComparedServer(real::agentOf);
+            ComparedServer fairlead = new ComparedServer(
+                    any -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.endpoint().getPort()));
+            List<ComparedServer> both = List.of(consul, fairlead);
+            both.forEach(ConsulDifferentialTest::awaitHosts);
+            for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+                run(seed, new RandomConsulRequests(seed, member.name()), consul, fairlead);
+                both.forEach(server -> {
+                    RandomConsulRequests.cleanUp().forEach(server::send);
+                    server.reset(HOSTS.get(0));
+                });
+            }
+        }
+        assertThat(String.join("\n", findings.values())).isEmpty();
+    }
+
+    /** Each host keeps one service, because Fairlead knows a host without an agent only by its services. */
+    private static void awaitHosts(ComparedServer server) {
+        Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {
+            HOSTS.forEach(
+                    host -> server.send(new Request(host, "PUT", "agent/service/register", "{\"Name\":\"anchor\"}")));
+            JsonNode entries = server.send(new Request(HOSTS.get(0), "GET", "health/service/anchor", ""))
+                    .path("body");
+            assertThat(entries)
+                    .hasSameSizeAs(HOSTS)
+                    .allMatch(entry -> entry.path("Checks").size() == 1
+                            && entry.at("/Node/TaggedAddresses").has("lan"));
+        });
+    }
+
+    private void run(int seed, RandomConsulRequests requests, ComparedServer consul, ComparedServer fairlead) {
+        Map<Request, JsonNode> lastBodies = new HashMap<>();
+        for (int step = 0; step < REQUESTS; step++) {
+            Request request = requests.next();
+            JsonNode expected = consul.send(request);
+            JsonNode actual = fairlead.send(request);
+            String line = request.method() + " " + request.path();
+            Stream<Mismatch> mismatches = expected.path("status").equals(actual.path("status"))
+                    ? compare(line, "", expected, actual)
+                    : Stream.of(new Mismatch(line, "/status", statusLine(expected), statusLine(actual)));
+            List<Mismatch> unintended = mismatches
+                    .filter(found -> IntendedDifference.ALL.stream().noneMatch(intended -> intended.explains(found)))
+                    .toList();
+            String context = "seed " + seed + ", request " + step + ": " + request;
+            for (Mismatch found : unintended) {
+                String kind = line.replaceAll("^(\\w+ (kv|\\w+/[a-z-]+|txn)).*", "$1")
+                        + found.where().replaceAll("/(\\d+|(service:)?(web|db)[^/]*)", "/*");
+                findings.putIfAbsent(
+                        kind,
+                        "%s\n    %s: Consul %.300s, Fairlead %.300s"
+                                .formatted(context, found.where(), found.consul(), found.fairlead()));
+            }
+            if (!unintended.isEmpty() && !request.method().equals("GET") && !expected.path("status").equals(actual.path("status"))) {
+                return; // The two now have different data, so further mismatches would say nothing.
+            }
+            JsonNode before = lastBodies.put(request, actual.path("body"));
+            boolean mustRise = before != null
+                    && !before.equals(actual.path("body"))
+                    && actual.has("index")
+                    && !request.path().contains("<session");
+            if (mustRise && !actual.path("index").asText().equals("higher")) {
+                findings.putIfAbsent(line, context + "\n    the result changed, but its index did not rise");
+            }
+        }
+    }
+
+    private static String statusLine(JsonNode response) {
+        return response.path("status").asText() + " " + text(response.path("body"));
+    }
+
+    private static String text(JsonNode value) {
+        return value.isMissingNode()
+                ? IntendedDifference.ABSENT
+                : value.isTextual() ? value.asText() : value.toString();
+    }
+
+    private static Stream<Mismatch> compare(String request, String where, JsonNode consul, JsonNode fairlead) {
+        if (consul.isObject() && fairlead.isObject()) {
+            return Stream.concat(consul.propertyStream(), fairlead.propertyStream())
+                    .map(Map.Entry::getKey)
+                    .distinct()
+                    .flatMap(name -> compare(request, where + "/" + name, consul.path(name), fairlead.path(name)));
+        }
+        if (consul.isArray() && fairlead.isArray() && consul.size() == fairlead.size()) {
+            return IntStream.range(0, consul.size())
+                    .boxed()
+                    .flatMap(i -> compare(request, where + "/" + i, consul.get(i), fairlead.get(i)));
+        }
+        return consul.equals(fairlead)
+                ? Stream.empty()
+                : Stream.of(new Mismatch(request, where, text(consul), text(fairlead)));
+    }
+}

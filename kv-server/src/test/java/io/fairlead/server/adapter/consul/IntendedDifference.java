@@ -1,0 +1,54 @@
+package io.fairlead.server.adapter.consul;
+
+import java.util.List;
+
+/**
+ * A way in which Fairlead's responses differ from Consul's on purpose. The patterns must match a whole {@link Mismatch}.
+ *
+ * @param request matches the method and the path
+ * @param where matches the place in the response, such as {@code /status} or {@code /body/0/Port}
+ */
+record IntendedDifference(String reason, String request, String where, String consul, String fairlead) {
+    static final String ABSENT = "(absent)";
+    private static final String NONE = "\\(absent\\)";
+    private static final String ANY = ".*";
+
+    static final List<IntendedDifference> ALL = List.of(
+            new IntendedDifference(
+                    "An error has no query headers. Consul sends empty ones with some.",
+                    "GET .*(dc=elsewhere).*", "/(index|x-consul-.*)", ANY, NONE),
+            new IntendedDifference(
+                    "LockIndex counts the acquisitions, as Consul documents. Consul resets it with every plain write.",
+                    ".* (kv/.*|txn)", ".*/LockIndex", "\\d+", "[1-9]\\d*"),
+            new IntendedDifference(
+                    "A raw value is always plain text, as in later versions of Consul.",
+                    "GET kv/.*raw", "/content-type", NONE, "text/plain.*"),
+            new IntendedDifference(
+                    "Invalid input gets status 400, so that clients do not retry it.",
+                    ANY,
+                    "/status",
+                    "500 .*(Selector .* is not valid|Invalid Session TTL|strconv.ParseUint).*",
+                    "400 .*"),
+            new IntendedDifference(
+                    "Consul's index also moves with changes that are not part of the result.",
+                    "GET .*",
+                    "/index",
+                    "higher|lower",
+                    "same"),
+            new IntendedDifference(
+                    "Later versions of Consul have these fields.",
+                    "PUT txn",
+                    "/body/Results/\\d+/(Node|Service|Check)",
+                    NONE,
+                    "null"));
+
+    /** One value in which two responses differ. */
+    record Mismatch(String request, String where, String consul, String fairlead) {}
+
+    boolean explains(Mismatch found) {
+        return found.request().matches(request)
+                && found.where().matches(where)
+                && found.consul().matches("(?s)" + consul)
+                && found.fairlead().matches("(?s)" + fairlead);
+    }
+}
