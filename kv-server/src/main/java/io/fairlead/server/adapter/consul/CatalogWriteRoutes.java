@@ -9,6 +9,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,10 @@ final class CatalogWriteRoutes {
     static final String REMOVAL_REASON = "removed from the catalog";
 
     private final CatalogWriter writer;
+    private final SessionInvalidator sessions;
 
-    CatalogWriteRoutes(CatalogWriter writer) {
+    CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions) {
+        this.sessions = sessions;
         this.writer = writer;
     }
 
@@ -140,6 +143,9 @@ final class CatalogWriteRoutes {
                         changes.edit().removeNode(node, "its node was " + REMOVAL_REASON);
                     }
                 })
+                .thenCompose(any -> serviceId.isEmpty() && checkId.isEmpty()
+                        ? sessions.endSessionsOf(caller, node)
+                        : CompletableFuture.completedFuture(false))
                 .thenApply(any -> ConsulResponses.ofBoolean(true));
     }
 }

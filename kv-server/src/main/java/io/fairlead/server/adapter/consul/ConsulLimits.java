@@ -22,6 +22,7 @@ final class ConsulLimits {
             GROUP.number("consul_session_ttl_seconds", "TTL of a session, if it has one", 86_400, "s");
     static final Limit SESSION_NAME =
             GROUP.number("consul_session_name_length", "Length of a session's name or node", 4096, "characters");
+    static final Limit SESSION_CHECKS = GROUP.number("consul_session_checks", "Number of checks of a session", 64, "");
     static final Limit LOCK_DELAY =
             GROUP.number("consul_lock_delay_seconds", "Lock delay", 60, "s", "The maximum is used.");
     static final Limit WAIT =

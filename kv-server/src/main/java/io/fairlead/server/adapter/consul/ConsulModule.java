@@ -71,8 +71,9 @@ public final class ConsulModule implements AdapterModule {
     public void start(AdapterContext context) {
         ConsulRules rules = context.config().clients().consul();
         ConsulRouter routes = new ConsulRouter(context.routes(), Datacenter.name(context.options()));
-        new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules)
-                .addTo(routes, context.options().list(PROXIES));
+        ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
+        consul.addTo(routes, context.options().list(PROXIES));
+        consul.startInvalidatingSessions();
         new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);
         new SessionReaper(context.replica(), new KvLayout(rules.keyPrefix()), context.worker(), context.clock())
                 .start();

@@ -10,6 +10,8 @@ import io.fairlead.server.limits.WorkerPools;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only way to add a Consul route. A handler gets no request for another datacenter and none with {@link
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 final class ConsulRouter {
     private final WebRoutes routes;
     private final String datacenter;
+    private final @Nullable Supplier<CompletionStage<?>> consequences;
 
     /** Handles a request that has a JSON body. */
     interface JsonHandler {
@@ -25,8 +28,18 @@ final class ConsulRouter {
     }
 
     ConsulRouter(WebRoutes table, String datacenter) {
-        this.routes = table.with(ConsulResponses.POLICY);
+        this(table.with(ConsulResponses.POLICY), datacenter, null);
+    }
+
+    private ConsulRouter(WebRoutes routes, String datacenter, @Nullable Supplier<CompletionStage<?>> consequences) {
+        this.routes = routes;
+        this.consequences = consequences;
         this.datacenter = datacenter;
+    }
+
+    /** Returns a router whose writes are answered only after their consequences have taken effect. */
+    ConsulRouter awaiting(Supplier<CompletionStage<?>> newConsequences) {
+        return new ConsulRouter(routes, datacenter, newConsequences);
     }
 
     String datacenter() {
@@ -41,6 +54,9 @@ final class ConsulRouter {
      */
     ConsulRouter add(String method, String path, WebHandler handler, String... implemented) {
         Set<String> refused = UnsupportedInput.parametersOf(path, Set.of(implemented));
+        // A report that a check passes or warns ends nothing, and must not wait for the failures of others.
+        Supplier<CompletionStage<?>> awaited =
+                method.equals("GET") || path.matches("/agent/check/(pass|warn)/.*") ? null : consequences;
         routes.add(method, ConsulRoutes.ROOT + path, request -> {
             CompletionStage<WebResponse> response;
             try {
@@ -48,6 +64,9 @@ final class ConsulRouter {
                 requireLocal(path, request.query().find("dc").orElse(""));
                 requireLocal(path, request.query().find("datacenter").orElse(""));
                 response = handler.handle(request);
+                if (awaited != null) {
+                    response = response.thenCompose(done -> awaited.get().thenApply(any -> done));
+                }
             } catch (RuntimeException e) {
                 response = CompletableFuture.failedFuture(e);
             }

@@ -19,6 +19,8 @@ public final class ConsulRoutes {
     private final Replica replica;
     private final Worker worker;
     private final KvLayout layout;
+    private final ConsulSessionStore sessions;
+    private final SessionInvalidator invalidator;
 
     /**
      * Creates routes backed by the registry and the store.
@@ -30,6 +32,13 @@ public final class ConsulRoutes {
         this.replica = replica;
         this.worker = worker;
         this.layout = new KvLayout(rules.keyPrefix());
+        this.sessions = new ConsulSessionStore(replica, layout);
+        this.invalidator = new SessionInvalidator(replica, registry, sessions, worker);
+    }
+
+    /** Starts to end the sessions whose checks fail. */
+    void startInvalidatingSessions() {
+        invalidator.start();
     }
 
     /** Adds the routes, for a datacenter with the default name. */
@@ -43,15 +52,16 @@ public final class ConsulRoutes {
         CatalogWriter catalog = new CatalogWriter(registry);
         CatalogQueries queries = new CatalogQueries(replica, registry, blockingQueries, hosts);
         ConsulCatalogJson format = new ConsulCatalogJson(routes.datacenter());
-        new AgentRoutes(replica, catalog, hosts).addTo(routes);
+        ConsulRouter registryWrites = routes.awaiting(invalidator::settled);
+        new AgentRoutes(replica, catalog, hosts).addTo(registryWrites);
         new AgentQueryRoutes(queries, routes.datacenter()).addTo(routes);
-        new CatalogWriteRoutes(catalog).addTo(routes);
+        new CatalogWriteRoutes(catalog, invalidator).addTo(registryWrites);
         new ConsulCatalogRoutes(queries, format).addTo(routes);
         KvTxnExecutor keys = new KvTxnExecutor(replica, layout);
         new KvImportRoutes(replica, keys).addTo(routes);
         BlockingReads reads = new BlockingReads(replica, layout, blockingQueries);
         new KvRoutes(keys, layout, reads, caller -> new CatalogTxn(catalog, format, caller)).addTo(routes);
-        new SessionRoutes(new ConsulSessionStore(replica, layout), new SessionAccess(layout), reads).addTo(routes);
+        new SessionRoutes(sessions, new SessionAccess(layout), reads, registry, hosts).addTo(routes);
         new ConsulStatusRoutes(replica, hosts, routes.datacenter()).addTo(routes);
     }
 }

@@ -2,11 +2,13 @@ package io.fairlead.server.adapter.consul;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MalformedRecords;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the creation revision; 0 in the stored record
  * @param owner the user who created it; empty if authentication was disabled, or below feature level 2, whose members
  *     cannot parse a record with this field
+ * @param terms its checks; null if it was created below feature level 2
  * @param isEnding whether it is being destroyed, and can no longer acquire locks or be renewed
  */
 record ConsulSession(
@@ -38,6 +41,7 @@ record ConsulSession(
         long restLease,
         long revision,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String owner,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SessionTerms terms,
         @JsonIgnore boolean isEnding) {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -72,7 +76,7 @@ record ConsulSession(
 
     private ConsulSession with(long created, boolean ending) {
         return new ConsulSession(
-                id, name, node, ttlSeconds, lockDelayMillis, deletes, lease, restLease, created, owner, ending);
+                id, name, node, ttlSeconds, lockDelayMillis, deletes, lease, restLease, created, owner, terms, ending);
     }
 
     boolean isOwnedBy(String user) {
@@ -85,6 +89,17 @@ record ConsulSession(
 
     String storeKey() {
         return KvLayout.SESSIONS + id;
+    }
+
+    List<SessionTerms.Binding> bindings() {
+        return terms == null ? List.of() : terms.bindings();
+    }
+
+    /** The keys of its {@link KvLayout#BINDINGS}. */
+    Stream<String> bindingKeys() {
+        return bindings().stream()
+                .map(binding -> KvLayout.bindingsOf(binding.key()) + id)
+                .distinct();
     }
 
     ByteString toStoredValue() {
@@ -103,9 +118,19 @@ record ConsulSession(
         json.put("Node", node);
         json.put("LockDelay", lockDelayMillis * NANOS_PER_MILLI);
         json.put("Behavior", deletes ? "delete" : "release");
-        json.put("TTL", ttlSeconds == 0 ? "" : ttlSeconds + "s");
-        json.set("NodeChecks", ConsulCatalogJson.array().add("serfHealth"));
-        json.putNull("ServiceChecks");
+        json.put(
+                "TTL", terms != null && !terms.ttl().isEmpty() ? terms.ttl() : ttlSeconds == 0 ? "" : ttlSeconds + "s");
+        if (terms != null && !terms.checks().isEmpty()) {
+            terms.checks().forEach(json.putArray("Checks")::add);
+        }
+        (terms == null ? SessionTerms.DEFAULT_CHECKS : terms.nodeChecks()).forEach(json.putArray("NodeChecks")::add);
+        if (terms == null || terms.serviceChecks().isEmpty()) {
+            json.putNull("ServiceChecks");
+        } else {
+            ArrayNode serviceChecks = json.putArray("ServiceChecks");
+            terms.serviceChecks()
+                    .forEach(check -> serviceChecks.addObject().put("ID", check).put("Namespace", ""));
+        }
         json.put("CreateIndex", revision).put("ModifyIndex", revision);
         return json;
     }

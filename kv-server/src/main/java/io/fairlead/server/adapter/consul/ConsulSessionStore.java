@@ -15,8 +15,11 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RequestOp;
+import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
@@ -32,7 +35,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, renews and destroys sessions. A session with a TTL expires with its lease, to which its locks are attached.
@@ -63,6 +69,8 @@ final class ConsulSessionStore {
     /** A scan keeps about this much of a session's locks. If there are more, it is repeated after their release. */
     private static final int MAX_SCANNED_BYTES = 256 << 10;
 
+    private static final int SESSIONS_PER_READ = 100;
+
     private final Replica replica;
     private final KvLayout layout;
     private final SessionAccess access;
@@ -73,28 +81,59 @@ final class ConsulSessionStore {
         this.access = new SessionAccess(layout);
     }
 
-    /** Creates a session and returns its id. The parameters are those of {@link ConsulSession}. */
-    CompletionStage<String> create(
-            Caller caller, String name, String node, long ttlSeconds, long lockDelayMillis, boolean deletes) {
+    /** Fails unless the caller may have sessions. */
+    CompletionStage<?> authorizeCreation(Caller caller) {
+        return replica.require(caller, access.changing(""));
+    }
+
+    /**
+     * Creates a session. The parameters are those of {@link ConsulSession}.
+     *
+     * @return its id; empty if the records of its checks have changed
+     */
+    CompletionStage<Optional<String>> create(
+            Caller caller,
+            String name,
+            SessionPlacement place,
+            long ttlSeconds,
+            long lockDelayMillis,
+            boolean deletes) {
+        boolean isUpgraded = replica.featureLevel() >= FeatureLevel.RESOURCE_GRANTS;
+        if (!isUpgraded && !place.terms().bindings().isEmpty()) {
+            throw new WebException(
+                    400,
+                    "Checks, NodeChecks and ServiceChecks of a session need feature level 2; finish the upgrade of all members");
+        }
         String id = new UUID(replica.randomId(), replica.randomId()).toString();
         long lease = ttlSeconds == 0 ? 0 : replica.randomId();
         long restLease = ttlSeconds == 0 || lockDelayMillis == 0 ? 0 : replica.randomId();
-        return replica.require(caller, access.changing(id)).thenCompose(allowed -> {
-            String owner = replica.featureLevel() >= FeatureLevel.RESOURCE_GRANTS ? replica.user(caller) : "";
-            ConsulSession session = new ConsulSession(
-                    id, name, node, ttlSeconds, lockDelayMillis, deletes, lease, restLease, 0, owner, false);
-            AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
-            grant(write, lease, ttlSeconds * TTL_MULTIPLIER);
-            grant(write, restLease, ttlSeconds * TTL_MULTIPLIER + session.lockDelaySeconds());
-            write.getTxnBuilder().addSuccess(put(session.storeKey(), session.toStoredValue(), lease));
-            if (!owner.isEmpty()) {
-                write.getGrantsList()
-                        .forEach(granted -> write.getTxnBuilder()
-                                .addSuccess(put(
-                                        KvLayout.LEASE_GUARDS + granted.getID(), ByteString.EMPTY, granted.getID())));
-            }
-            return authorizeAndExecute(caller, session, write).thenApply(any -> id);
-        });
+        String owner = isUpgraded ? replica.user(caller) : "";
+        ConsulSession session = new ConsulSession(
+                id,
+                name,
+                place.node(),
+                ttlSeconds,
+                lockDelayMillis,
+                deletes,
+                lease,
+                restLease,
+                0,
+                owner,
+                isUpgraded ? place.terms() : null,
+                false);
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
+        grant(write, lease, ttlSeconds * TTL_MULTIPLIER);
+        grant(write, restLease, ttlSeconds * TTL_MULTIPLIER + session.lockDelaySeconds());
+        TxnRequest.Builder txn = write.getTxnBuilder().addAllCompare(place.compares());
+        txn.addSuccess(put(session.storeKey(), session.toStoredValue(), lease));
+        session.bindingKeys().forEach(key -> txn.addSuccess(put(key, ByteString.EMPTY, lease)));
+        if (!owner.isEmpty()) {
+            write.getGrantsList()
+                    .forEach(granted -> txn.addSuccess(
+                            put(KvLayout.LEASE_GUARDS + granted.getID(), ByteString.EMPTY, granted.getID())));
+        }
+        return authorizeAndExecute(caller, session, write)
+                .thenApply(response -> response.getSucceeded() ? Optional.of(id) : Optional.empty());
     }
 
     private static void grant(AtomicWriteRequest.Builder write, long lease, long seconds) {
@@ -168,7 +207,7 @@ final class ConsulSessionStore {
         }
         // A malformed record is destroyed like a session without a TTL or a lock delay.
         ConsulSession session = Objects.requireNonNullElse(
-                snapshot.session(id), new ConsulSession(id, "", "", 0, 0, false, 0, 0, 0, "", false));
+                snapshot.session(id), new ConsulSession(id, "", "", 0, 0, false, 0, 0, 0, "", null, false));
         RangeCursor holders = new RangeCursor(store, StoreOps.prefix(KvLayout.LOCK_HOLDER), snapshot.revision());
         ByteString wanted = KvLayout.bytes(id);
         List<String> keys = new ArrayList<>();
@@ -208,6 +247,52 @@ final class ConsulSessionStore {
                                         .orElseGet(() -> completedFuture(true))
                                 : auditRefusal(caller, id))
                 .thenCompose(done -> done);
+    }
+
+    /**
+     * Destroys some of the sessions whose ids end the keys of a range, page by page.
+     *
+     * @param selector returns those of a page's sessions that must end
+     */
+    CompletionStage<Boolean> destroyAll(
+            RangeRequest.Builder rest,
+            Freshness freshness,
+            Function<List<ConsulSession>, CompletionStage<List<ConsulSession>>> selector) {
+        record Page(List<ConsulSession> sessions, @Nullable KeyValue next) {}
+        return replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        freshness,
+                        Length.LONG,
+                        store -> ConsulKvSnapshot.atNewest(store, layout, empty -> {
+                            RangeCursor cursor = new RangeCursor(store, rest.setKeysOnly(true), empty.revision());
+                            List<ConsulSession> found = JsonStream.untilNull(cursor::next)
+                                    .limit(SESSIONS_PER_READ)
+                                    .map(record -> record.getKey().toStringUtf8())
+                                    .map(key -> key.substring(key.lastIndexOf('/') + 1))
+                                    .distinct()
+                                    .flatMap(id -> Stream.ofNullable(
+                                            empty.readSession(store, id).session(id)))
+                                    .toList();
+                            return new Page(found, cursor.peek());
+                        }))
+                .thenCompose(page -> {
+                    KeyValue next = page.next;
+                    CompletionStage<Boolean> done = page.sessions.isEmpty()
+                            ? completedFuture(true)
+                            : selector.apply(page.sessions).thenCompose(this::destroyEach);
+                    return next == null
+                            ? done
+                            : done.thenCompose(any -> destroyAll(rest.setKey(next.getKey()), freshness, selector));
+                });
+    }
+
+    private CompletionStage<Boolean> destroyEach(List<ConsulSession> ending) {
+        CompletionStage<Boolean> done = completedFuture(true);
+        for (ConsulSession session : ending) {
+            done = done.thenCompose(any -> destroy(Caller.SERVER, session.id()));
+        }
+        return done;
     }
 
     private CompletionStage<Boolean> destroy(Caller caller, LockScan scan) {
@@ -293,6 +378,7 @@ final class ConsulSessionStore {
         }
         if (isLast) {
             write.getTxnBuilder().addSuccess(delete(session.storeKey()));
+            session.bindingKeys().forEach(key -> write.getTxnBuilder().addSuccess(delete(key)));
             LongStream.of(session.lease(), session.restLease())
                     .filter(lease -> lease != 0)
                     .forEach(write::addRevokes);

@@ -57,6 +57,11 @@ record JsonBody(JsonNode json) {
         return new JsonBody(MissingNode.getInstance());
     }
 
+    /** Whether a field is there, even if it is null. */
+    boolean has(String name) {
+        return json.propertyStream().anyMatch(field -> normalize(field.getKey()).equals(normalize(name)));
+    }
+
     boolean isPresent() {
         return !json.isMissingNode();
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.service.registry.InstanceKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,6 +37,12 @@ record KvLayout(String keyPrefix) {
     static final String SESSIONS = CONSUL_PREFIX + "sessions/";
 
     /**
+     * Followed by the key of a record of the registry and the id of a session that depends on it. The empty record is
+     * attached to that session's lease. Written from feature level 2 on.
+     */
+    static final String BINDINGS = CONSUL_PREFIX + "bindings/";
+
+    /**
      * An empty record on each lease of a session that has an owner. An etcd client may renew or revoke a lease if it may
      * write all of its keys, so this one is outside the prefix that roles of the previous release cover.
      */
@@ -47,6 +54,11 @@ record KvLayout(String keyPrefix) {
             throw new WebException(400, "keys that begin with " + SYSTEM_PREFIX + " are reserved for the server");
         }
         return name;
+    }
+
+    /** The prefix of the {@link #BINDINGS} to one record. */
+    static String bindingsOf(InstanceKey record) {
+        return BINDINGS + new String(record.range().from(), StandardCharsets.UTF_8) + "/";
     }
 
     static ByteString bytes(String name) {

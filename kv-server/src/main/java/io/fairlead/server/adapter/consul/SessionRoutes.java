@@ -3,22 +3,32 @@ package io.fairlead.server.adapter.consul;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.adapter.shared.WaitGuard;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.RangeCursor;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Serves the session endpoints under {@code /v1/session}. */
-record SessionRoutes(ConsulSessionStore sessions, SessionAccess access, BlockingReads reads) {
+record SessionRoutes(
+        ConsulSessionStore sessions, SessionAccess access, BlockingReads reads, Registry registry, CallingHosts hosts) {
     private static final long MIN_TTL_SECONDS = 10;
 
     private static final long DEFAULT_LOCK_DELAY_MILLIS = 15_000;
@@ -33,7 +43,8 @@ record SessionRoutes(ConsulSessionStore sessions, SessionAccess access, Blocking
                 .add(
                         "GET",
                         root + "/node/{name}",
-                        request -> list(request, session -> session.node().equals(request.parameter("name"))));
+                        request ->
+                                list(request, session -> session.node().equalsIgnoreCase(request.parameter("name"))));
     }
 
     private CompletionStage<WebResponse> create(WebRequest request, JsonBody body) {
@@ -51,15 +62,38 @@ record SessionRoutes(ConsulSessionStore sessions, SessionAccess access, Blocking
                 Math.max(
                         body.get("Name").text().length(),
                         body.get("Node").text().length()));
-        return sessions.create(
-                        request.caller(),
-                        body.get("Name").text(),
-                        body.get("Node").text(),
-                        ttl,
-                        lockDelayMillis(body.get("LockDelay")),
-                        behavior.equals("delete"))
+        String name = body.get("Name").text();
+        String node = body.get("Node").text();
+        long lockDelayMillis = lockDelayMillis(body.get("LockDelay"));
+        SessionTerms terms = SessionTerms.parse(body);
+        return sessions.authorizeCreation(request.caller())
+                .thenCompose(allowed -> OptimisticUpdate.run(
+                        "the session's checks",
+                        attempt -> place(request, node, terms, attempt)
+                                .thenCompose(place -> sessions.create(
+                                        request.caller(),
+                                        name,
+                                        place,
+                                        ttl,
+                                        lockDelayMillis,
+                                        behavior.equals("delete")))))
                 .thenApply(id ->
                         ConsulResponses.json(Json.MAPPER.createObjectNode().put("ID", id)));
+    }
+
+    /** A session with the default node and check needs no read barrier, and works while the registry is not loaded. */
+    private CompletionStage<SessionPlacement> place(WebRequest request, String node, SessionTerms terms, int attempt) {
+        boolean isPlain =
+                attempt == 1 && node.isEmpty() && terms.checkIds().allMatch(SessionTerms.DEFAULT_CHECKS::contains);
+        CompletionStage<RegistrySnapshot> read = isPlain
+                ? CompletableFuture.completedFuture(registry.localCatalog().snapshot())
+                : registry.currentSnapshot(Caller.SERVER, InstanceKey.all(), Replica.Freshness.LINEARIZABLE)
+                        .thenApply(Registry.CurrentSnapshot::snapshot);
+        return read.thenApply(snapshot -> {
+            Rights rights = reads.replica().rights(request.caller());
+            Catalog catalog = registry.catalog(snapshot.readableBy(rights, InstanceKey.all()));
+            return SessionPlacement.find(catalog, rights, hosts.of(request, catalog), node, terms);
+        });
     }
 
     /** As in Consul, numbers below 1,000 are seconds, and larger ones are nanoseconds. */

@@ -676,6 +676,11 @@ public final class Registry {
         cache.addListener(listener);
     }
 
+    /** Completes when the listeners have been given the changes that {@link #snapshot} has now. */
+    public CompletionStage<Void> awaitListeners() {
+        return cache.awaitListeners();
+    }
+
     /**
      * Adds an action for whenever the snapshot is replaced or dropped, so that what was derived from it can be released.
      * It must not block.

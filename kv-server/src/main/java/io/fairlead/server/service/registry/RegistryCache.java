@@ -63,6 +63,7 @@ final class RegistryCache implements WatchListener {
     private volatile @Nullable State state;
     private volatile boolean isWatching;
     private volatile boolean isLoading;
+    private volatile CompletableFuture<Void> notified = CompletableFuture.completedFuture(null);
 
     /**
      * A snapshot and the store revision up to which it is complete, in one object so that readers see a matching pair.
@@ -194,6 +195,11 @@ final class RegistryCache implements WatchListener {
         listeners.add(listener);
     }
 
+    /** Completes when the listeners have been given the changes that {@link #snapshot} has now. */
+    CompletionStage<Void> awaitListeners() {
+        return notified;
+    }
+
     /** Completes with the first snapshot that meets the condition, or fails after a timeout. */
     CompletionStage<RegistrySnapshot> await(Predicate<RegistrySnapshot> condition) {
         return awaitState(now -> condition.test(now.snapshot));
@@ -258,11 +264,17 @@ final class RegistryCache implements WatchListener {
         }
         // First, because publishing completes the waiting reads, which note the current version.
         versions.advance(next.heapBytes(), builder.replacedBytes(), builder.copiedBytes());
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        notified = done;
         publish(next, Math.max(before.revision, events.isCut() ? 0 : events.revision()));
         staleListeners.forEach(Runnable::run);
 
-        if (!registryEvents.isEmpty()) {
-            listeners.forEach(listener -> listener.accept(registryEvents));
+        try {
+            if (!registryEvents.isEmpty()) {
+                listeners.forEach(listener -> listener.accept(registryEvents));
+            }
+        } finally {
+            done.complete(null);
         }
     }
 

@@ -32,8 +32,8 @@ final class ComparedServer {
     private final Function<String, InetSocketAddress> addressForHost;
     private final List<String> sessions = new ArrayList<>();
 
-    /** By request. */
-    private final Map<Request, Long> indexes = new HashMap<>();
+    /** By host and path. */
+    private final Map<String, Long> indexes = new HashMap<>();
 
     ComparedServer(Function<String, InetSocketAddress> addressForHost) {
         this.addressForHost = addressForHost;
@@ -41,7 +41,8 @@ final class ComparedServer {
 
     /** Returns the status, the headers that matter to clients, the body, and how the index moved since the same request. */
     ObjectNode send(Request request) {
-        String[] parts = exchange(request.host(), request.method(), fill(request.path()), fill(request.body()));
+        String path = fill(request.path());
+        String[] parts = exchange(request.host(), request.method(), path, fill(request.body()));
         List<String> head = parts[0].lines().toList();
         ObjectNode response =
                 Json.MAPPER.createObjectNode().put("status", head.get(0).split(" ", -1)[1]);
@@ -49,7 +50,7 @@ final class ComparedServer {
             String name = line.substring(0, line.indexOf(':')).toLowerCase(Locale.ROOT);
             String value = line.substring(name.length() + 1).strip();
             if (name.equals("x-consul-index")) {
-                Long before = indexes.put(request, Long.parseLong(value));
+                Long before = indexes.put(request.host() + " " + path, Long.parseLong(value));
                 int change = before == null ? 0 : Long.compare(Long.parseLong(value), before);
                 response.put(
                         "index", before == null ? "first" : change == 0 ? "same" : change > 0 ? "higher" : "lower");

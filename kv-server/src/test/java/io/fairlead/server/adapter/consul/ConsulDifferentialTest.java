@@ -50,8 +50,8 @@ class ConsulDifferentialTest {
                 real.start(directory, host, host.equals(HOSTS.get(0)) ? member.name() : host);
             }
             ComparedServer consul = new ComparedServer(real::agentOf);
-            ComparedServer fairlead = new ComparedServer(
-                    any -> new InetSocketAddress(InetAddress.getLoopbackAddress(), member.endpoint().getPort()));
+            ComparedServer fairlead = new ComparedServer(any -> new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), member.endpoint().getPort()));
             List<ComparedServer> both = List.of(consul, fairlead);
             both.forEach(ConsulDifferentialTest::awaitHosts);
             for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
@@ -101,7 +101,9 @@ class ConsulDifferentialTest {
                         "%s\n    %s: Consul %.300s, Fairlead %.300s"
                                 .formatted(context, found.where(), found.consul(), found.fairlead()));
             }
-            if (!unintended.isEmpty() && !request.method().equals("GET") && !expected.path("status").equals(actual.path("status"))) {
+            if (!unintended.isEmpty()
+                    && !request.method().equals("GET")
+                    && !expected.path("status").equals(actual.path("status"))) {
                 return; // The two now have different data, so further mismatches would say nothing.
             }
             JsonNode before = lastBodies.put(request, actual.path("body"));

@@ -16,13 +16,22 @@ record IntendedDifference(String reason, String request, String where, String co
     static final List<IntendedDifference> ALL = List.of(
             new IntendedDifference(
                     "An error has no query headers. Consul sends empty ones with some.",
-                    "GET .*(dc=elsewhere).*", "/(index|x-consul-.*)", ANY, NONE),
+                    "GET .*(dc=elsewhere).*",
+                    "/(index|x-consul-.*)",
+                    ANY,
+                    NONE),
             new IntendedDifference(
                     "LockIndex counts the acquisitions, as Consul documents. Consul resets it with every plain write.",
-                    ".* (kv/.*|txn)", ".*/LockIndex", "\\d+", "[1-9]\\d*"),
+                    ".* (kv/.*|txn)",
+                    ".*/LockIndex",
+                    "\\d+",
+                    "[1-9]\\d*"),
             new IntendedDifference(
                     "A raw value is always plain text, as in later versions of Consul.",
-                    "GET kv/.*raw", "/content-type", NONE, "text/plain.*"),
+                    "GET kv/.*raw",
+                    "/content-type",
+                    NONE,
+                    "text/plain.*"),
             new IntendedDifference(
                     "Invalid input gets status 400, so that clients do not retry it.",
                     ANY,
