@@ -15,6 +15,48 @@ record IntendedDifference(String reason, String request, String where, String co
 
     static final List<IntendedDifference> ALL = List.of(
             new IntendedDifference(
+                    "Later versions of Consul respond with 404 to an unknown ID, and clients then register again.",
+                    "PUT agent/.*",
+                    "/status|/body",
+                    "(500 )?.*(Unknown|does not).*",
+                    "(404 )?(Unknown (check|service) ID|ServiceID .* does not exist).*"),
+            new IntendedDifference(
+                    "Each server chooses the IDs of nodes.",
+                    "GET .*",
+                    ".*/ID",
+                    "[0-9a-f-]{36}",
+                    "[0-9a-f-]{36}"),
+            new IntendedDifference(
+                    "A content hash is opaque.",
+                    "GET agent/.*",
+                    "/x-consul-contenthash|.*/ContentHash",
+                    "[0-9a-f]+",
+                    "[0-9a-f]+"),
+            new IntendedDifference(
+                    "The agent endpoints read the catalog, so they support blocking queries.",
+                    "GET agent/.*",
+                    "/(index|x-consul-knownleader|x-consul-lastcontact)",
+                    NONE,
+                    ANY),
+            new IntendedDifference(
+                    "The agent endpoints read the catalog, so a check has its indexes.",
+                    "GET agent/.*",
+                    ".*/(Create|Modify)Index",
+                    "0",
+                    "1"),
+            new IntendedDifference(
+                    "Later versions of Consul name the datacenter of a service.",
+                    "GET agent/.*",
+                    ".*/Datacenter",
+                    NONE,
+                    "dc1"),
+            new IntendedDifference(
+                    "Consul returns null or an empty value, as it was registered. Not every client accepts null.",
+                    "GET .*",
+                    ".*(Meta|Tags)",
+                    "null",
+                    "\\{}|\\[]"),
+            new IntendedDifference(
                     "An error has no query headers. Consul sends empty ones with some.",
                     "GET .*(dc=elsewhere).*",
                     "/(index|x-consul-.*)",
