@@ -168,16 +168,23 @@ final class AgentQueryRoutes {
     }
 
     private static Document notFound(View view, String text, String json) {
-        return Document.of(wantsText(view) ? WebResponse.text(404, text) : WebResponse.json(404, json));
+        return Document.of(
+                withReason(wantsText(view) ? WebResponse.text(404, text) : WebResponse.json(404, json), text));
+    }
+
+    /** The reason may quote the request, which can have characters that a header cannot. */
+    private static WebResponse withReason(WebResponse response, String reason) {
+        return response.withHeader("X-Consul-Reason", reason.replaceAll("[^ -~]", "?"));
     }
 
     /** The worst status of the instances becomes an HTTP status code, for load balancers and monitoring tools. */
     private static Document health(View view, List<RegisteredInstance> found, Stream<JsonStream.Part> body) {
         int worst = found.stream().mapToInt(one -> severity(view, one)).max().orElse(0);
         int status = List.of(200, 429, 503, 503).get(worst);
+        String reason = BEST_TO_WORST.get(worst);
         return wantsText(view)
-                ? Document.of(WebResponse.text(status, BEST_TO_WORST.get(worst)))
-                : Document.of(status, body);
+                ? Document.of(withReason(WebResponse.text(status, reason), reason))
+                : new Document(withReason(WebResponse.json(status, ""), reason), body);
     }
 
     /** A position in {@link #BEST_TO_WORST}. */

@@ -20,6 +20,8 @@ import java.util.function.Predicate;
  * every state in which the compares hold.
  */
 final class KvTxnEvaluation {
+    private static final String LOCK_DELAY = " due to lock delay";
+
     private final KvLayout layout;
     private final ConsulKvSnapshot snapshot;
     private final Predicate<String> isRewritten;
@@ -59,7 +61,11 @@ final class KvTxnEvaluation {
     }
 
     KvTxnResult result() {
-        return new KvTxnResult(results, failures, 0, true);
+        // Consul checks lock delays first, and then reports nothing else.
+        List<Failure> delayed = failures.stream()
+                .filter(failure -> failure.message().endsWith(LOCK_DELAY))
+                .toList();
+        return new KvTxnResult(results, delayed.isEmpty() ? failures : delayed, snapshot.revision(), true);
     }
 
     Set<Compare> compares() {
@@ -156,13 +162,16 @@ final class KvTxnEvaluation {
     }
 
     private String lock(KeyState key, KvOperation operation, String name) {
+        if (key.session == null && key.hasLockDelay) {
+            return "failed to lock " + name + LOCK_DELAY;
+        }
         ConsulSession session = snapshot.session(operation.session());
         if (session == null || session.isEnding()) {
             return "invalid session \"" + operation.session() + "\"";
         }
         dependOn(KvLayout.SESSIONS + session.id());
         if (!session.id().equals(trackedHolder(key))) {
-            if (key.session != null || key.hasLockDelay) {
+            if (key.session != null) {
                 return "failed to lock " + name + ", lock is already held";
             }
             dependOn(KvLayout.LOCK_DELAY + key.key);

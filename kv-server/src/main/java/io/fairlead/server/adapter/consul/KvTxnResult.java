@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param results the keys to return, in order, with or without their values
  * @param failures the failed operations; if there are any, nothing was changed
- * @param revision the commit revision; 0 if nothing was written
+ * @param revision the commit revision, or the revision that was read if nothing was written
  * @param isReserved whether there is memory to render all results at once
  */
 record KvTxnResult(List<KeyResult> results, List<Failure> failures, long revision, boolean isReserved) {

@@ -27,6 +27,8 @@ import java.util.regex.Pattern;
  */
 final class ComparedServer {
     private static final Pattern PLACEHOLDER = Pattern.compile("<(session|index) ([^>]*)>");
+    private static final Function<JsonNode, String> BY_CHECK =
+            check -> check.path("Node").asText() + " " + check.path("CheckID").asText();
     private static final String UNKNOWN_SESSION = "00000000-0000-0000-0000-000000000000";
 
     private final Function<String, InetSocketAddress> addressForHost;
@@ -73,15 +75,29 @@ final class ComparedServer {
             return response.put("body", text);
         }
         JsonNode body = parse(text);
+        // Consul's order of these lists is random, or a side effect of how it stores and filters them.
         if (request.path().startsWith("session/") && body.isArray()) {
-            // The order is that of the random IDs.
-            body = Json.MAPPER
-                    .createArrayNode()
-                    .addAll(body.valueStream()
-                            .sorted(Comparator.comparing(one -> one.path("ID").asText()))
-                            .toList());
+            body = sorted(body, one -> one.path("ID").asText());
+        } else if (request.path().matches("health/service/.*[?&]passing.*")) {
+            body = sorted(
+                    body,
+                    one -> one.at("/Node/Node").asText() + " "
+                            + one.at("/Service/ID").asText());
+        } else if (request.path().startsWith("health/checks/")) {
+            body = sorted(body, BY_CHECK);
+        } else if (request.path().startsWith("agent/health/")
+                && body.path("Checks").isArray()) {
+            ((ObjectNode) body).set("Checks", sorted(body.get("Checks"), BY_CHECK));
+        } else if (request.path().startsWith("catalog/services")) {
+            body.properties().forEach(service -> service.setValue(sorted(service.getValue(), JsonNode::asText)));
         }
         return response.set("body", body);
+    }
+
+    private static JsonNode sorted(JsonNode array, Function<JsonNode, String> key) {
+        return Json.MAPPER
+                .createArrayNode()
+                .addAll(array.valueStream().sorted(Comparator.comparing(key)).toList());
     }
 
     /** Destroys all sessions and forgets all indexes. */

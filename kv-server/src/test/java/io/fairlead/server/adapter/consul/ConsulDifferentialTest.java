@@ -103,7 +103,8 @@ class ConsulDifferentialTest {
             }
             if (!unintended.isEmpty()
                     && !request.method().equals("GET")
-                    && statusLine(expected).startsWith("200") != statusLine(actual).startsWith("200")) {
+                    && statusLine(expected).startsWith("200")
+                            != statusLine(actual).startsWith("200")) {
                 return; // The two now have different data, so further mismatches would say nothing.
             }
             JsonNode before = lastBodies.put(request, actual.path("body"));

@@ -15,17 +15,67 @@ record IntendedDifference(String reason, String request, String where, String co
 
     static final List<IntendedDifference> ALL = List.of(
             new IntendedDifference(
+                    "A check that is registered again keeps its output with its status. Consul can drop it.",
+                    "GET (agent|health)/.*",
+                    ".*/Output",
+                    "",
+                    "text"),
+            new IntendedDifference(
+                    "A check has the same form everywhere. Here Consul omits its type and adds an empty definition.",
+                    "GET agent/health/.*",
+                    "/body/Checks/\\d+/(Type|Definition/.*)",
+                    "|0s|null|false",
+                    "ttl|maintenance|\\(absent\\)"),
+            new IntendedDifference(
+                    "The service of a member has Consul's default port.",
+                    "GET catalog/node.*",
+                    "/body/Services/[^/]+/Port",
+                    "\\d+",
+                    "8300"),
+            new IntendedDifference(
+                    "A member does not run a version of Consul.",
+                    "GET catalog/node.*",
+                    "/body/Services/[^/]+/Meta/version",
+                    "\\d+\\.\\d+\\.\\d+",
+                    NONE),
+            new IntendedDifference(
+                    "A member is not a Consul server: it has none of Consul's protocol versions.",
+                    "GET catalog/node.*",
+                    "/body/Services/[^/]+/Meta/(raft_version|serf_protocol_.*)",
+                    "\\d",
+                    NONE),
+            new IntendedDifference(
+                    "A check shows its service's present tags. In Consul it can keep earlier ones.",
+                    "GET (agent|health)/.*",
+                    "/body(/.*Checks)?/[^/]+/ServiceTags(/\\d+)?",
+                    ANY,
+                    ANY),
+            new IntendedDifference(
+                    "Text always names its character set.",
+                    "GET agent/health/.*",
+                    "/content-type",
+                    "text/plain",
+                    "text/plain; charset=utf-8"),
+            new IntendedDifference(
+                    "There is no index per node, so a query for one node also wakes for changes on others.",
+                    "GET (catalog/node|catalog/node-services|health/node)/.*",
+                    "/index",
+                    "same|lower",
+                    "higher"),
+            new IntendedDifference(
+                    "Later versions of Consul also respond with 404 when an unknown ID is deregistered.",
+                    "PUT agent/(check|service)/deregister/.*",
+                    "/status",
+                    "200 ",
+                    "404 Unknown .*"),
+            new IntendedDifference(
                     "Later versions of Consul respond with 404 to an unknown ID, and clients then register again.",
                     "PUT agent/.*",
                     "/status|/body",
-                    "(500 )?.*(Unknown|does not).*",
+                    "(500 )?.*(Unknown|does not|No service registered).*",
                     "(404 )?(Unknown (check|service) ID|ServiceID .* does not exist).*"),
             new IntendedDifference(
-                    "Each server chooses the IDs of nodes.",
-                    "GET .*",
-                    ".*/ID",
-                    "[0-9a-f-]{36}",
-                    "[0-9a-f-]{36}"),
+                    "Each server chooses the IDs of nodes.", "GET .*", ".*/ID", "[0-9a-f-]{36}", "[0-9a-f-]{36}"),
             new IntendedDifference(
                     "A content hash is opaque.",
                     "GET agent/.*",
@@ -53,7 +103,7 @@ record IntendedDifference(String reason, String request, String where, String co
             new IntendedDifference(
                     "Consul returns null or an empty value, as it was registered. Not every client accepts null.",
                     "GET .*",
-                    ".*(Meta|Tags)",
+                    ".*(Meta|Tags|Services)",
                     "null",
                     "\\{}|\\[]"),
             new IntendedDifference(

@@ -132,10 +132,15 @@ final class RandomConsulRequests {
 
     // ------------------------------------------------------------------------------------------------ writes
 
+    /** An ID keeps its name on a node, because Consul would go on listing its checks under the old one. */
+    private String serviceName(String id, String nameField) {
+        boolean isApi = id.equals("web2") && nameField.equals("Name") && host.equals(HOSTS.get(2));
+        return id.equals("db") ? "db" : isApi ? "api" : "web";
+    }
+
     private String serviceFields(String id, String nameField) {
         String fields = object(
-                "'ID':'" + id + "','" + nameField + "':'" + (id.equals("db") ? "db" : any("web", "web", "web", "api"))
-                        + "'",
+                "'ID':'" + id + "','" + nameField + "':'" + serviceName(id, nameField) + "'",
                 sometimes(2, "'Address':'192.0.2." + (1 + random.nextInt(2)) + "'"),
                 sometimes(2, "'Port':" + any("80", "8080")),
                 sometimes(2, "'Tags':" + any("['blue']", "['Blue','v1']", "[]", "null")),
@@ -273,7 +278,9 @@ final class RandomConsulRequests {
         return "{'KV':"
                 + object(
                         "'Verb':'" + verb + "','Key':'" + key + "'",
-                        sometimes(2, "'Value':'MQ=='"),
+                        // A new value each time: with the same one, only Consul's reset of LockIndex would move the
+                        // index.
+                        "'Value':'" + (1000 + random.nextInt(9000)) + "'",
                         sometimes(4, "'Flags':7"),
                         "'Index':" + index(key),
                         "'Session':'" + session() + "'")
@@ -301,7 +308,7 @@ final class RandomConsulRequests {
         String tag = sometimes(4, "tag=blue");
         String meta = sometimes(6, "node-meta=env:prod");
         String mode = sometimes(4, any("stale", "consistent", "max_stale=1m", "dc=dc1", "dc=elsewhere"));
-        Supplier<String> checks = () -> filter("Status != passing", "ServiceName == web", "blue in ServiceTags");
+        Supplier<String> checks = () -> filter("Status != passing", "ServiceName == web", "note in Notes");
         Supplier<String> services =
                 () -> filter("Port == 80", "Meta.version != 1", "Tags is empty", "Service matches `^w`");
         return switch (random.nextInt(14)) {
