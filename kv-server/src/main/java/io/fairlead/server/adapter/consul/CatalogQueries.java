@@ -162,9 +162,10 @@ final class CatalogQueries {
                                     service,
                                     audience,
                                     renderer),
-                            since,
+                            // A restore counts as a change of everything, so that indexes keep rising.
+                            Math.max(since, now.restoredRevision()),
                             now.storeRevision(),
-                            0,
+                            now.restoredRevision(),
                             rights));
                 });
     }

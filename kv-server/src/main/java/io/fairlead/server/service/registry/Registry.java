@@ -544,8 +544,12 @@ public final class Registry {
         return memberNodes.ownAddress();
     }
 
-    /** A snapshot, and a store revision at which it was current. The snapshot's own revision may be lower. */
-    public record CurrentSnapshot(RegistrySnapshot snapshot, long storeRevision) {}
+    /**
+     * A snapshot, and a store revision at which it was current. The snapshot's own revision may be lower.
+     *
+     * @param restoredRevision see {@link KvStore#restoredRevision}
+     */
+    public record CurrentSnapshot(RegistrySnapshot snapshot, long storeRevision, long restoredRevision) {}
 
     /**
      * Like {@link #list}, but even a local read includes every change that this member's store has. The snapshot is not
@@ -554,10 +558,17 @@ public final class Registry {
      */
     public CompletionStage<CurrentSnapshot> currentSnapshot(Caller caller, KeyRange range, Freshness freshness) {
         Freshness needed = replica.isWhole() ? freshness : Freshness.LINEARIZABLE;
-        return replica.read(caller, Need.listing(range), needed, Length.SHORT, store -> store.currentRevision())
-                .thenCompose(revision -> snapshotFor(caller)
-                        .thenCompose(any -> cache.awaitRevision(revision))
-                        .thenApply(snapshot -> new CurrentSnapshot(snapshot, Math.max(revision, snapshot.revision()))));
+        record Revisions(long restored, long current) {}
+        return replica.read(
+                        caller,
+                        Need.listing(range),
+                        needed,
+                        Length.SHORT,
+                        store -> new Revisions(store.restoredRevision(), store.currentRevision()))
+                .thenCompose(at -> snapshotFor(caller)
+                        .thenCompose(any -> cache.awaitRevision(at.current))
+                        .thenApply(snapshot ->
+                                new CurrentSnapshot(snapshot, Math.max(at.current, snapshot.revision()), at.restored)));
     }
 
     /** The instances of a range as they were at a revision. Those that have changed since must fit a response. */

@@ -27,8 +27,6 @@ import java.util.regex.Pattern;
  */
 final class ComparedServer {
     private static final Pattern PLACEHOLDER = Pattern.compile("<(session|index) ([^>]*)>");
-    private static final Function<JsonNode, String> BY_CHECK =
-            check -> check.path("Node").asText() + " " + check.path("CheckID").asText();
     private static final String UNKNOWN_SESSION = "00000000-0000-0000-0000-000000000000";
 
     private final Function<String, InetSocketAddress> addressForHost;
@@ -84,14 +82,18 @@ final class ComparedServer {
                     one -> one.at("/Node/Node").asText() + " "
                             + one.at("/Service/ID").asText());
         } else if (request.path().startsWith("health/checks/")) {
-            body = sorted(body, BY_CHECK);
+            body = sorted(body, ComparedServer::checkName);
         } else if (request.path().startsWith("agent/health/")
                 && body.path("Checks").isArray()) {
-            ((ObjectNode) body).set("Checks", sorted(body.get("Checks"), BY_CHECK));
+            ((ObjectNode) body).set("Checks", sorted(body.get("Checks"), ComparedServer::checkName));
         } else if (request.path().startsWith("catalog/services")) {
             body.properties().forEach(service -> service.setValue(sorted(service.getValue(), JsonNode::asText)));
         }
         return response.set("body", body);
+    }
+
+    private static String checkName(JsonNode check) {
+        return check.path("Node").asText() + " " + check.path("CheckID").asText();
     }
 
     private static JsonNode sorted(JsonNode array, Function<JsonNode, String> key) {

@@ -46,7 +46,7 @@ class ConsulInputTest {
         assertRefused(put("agent/service/register", "{'Name':'a','connect':{'sidecar_service':{}}}"), 400, "connect");
         assertRefused(put("agent/service/register", "{'Name':'a','Checks':[{'Args':['x']}]}"), 400, "\"Args\"");
         assertRefused(put("txn", "[{'KV':{'Verb':'get','Key':'a','Partition':'p'}}]"), 400, "\"Partition\"");
-        assertRefused(put("txn", "[{'Node':{'Verb':'get'}}]"), 400, "\"Node\"");
+        assertRefused(put("txn", "[{'Session':{'Verb':'delete'}}]"), 400, "\"Session\"");
         assertRefused(put("kv/a?cas=", ""), 400, "cas");
     }
 

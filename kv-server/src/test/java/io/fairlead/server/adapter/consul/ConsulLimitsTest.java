@@ -199,7 +199,8 @@ class ConsulLimitsTest {
 
     @Test
     void malformed_sessions_flags_and_locks_affect_only_themselves() {
-        String sound = consul.session("{'Node':'here','Behavior':'delete'}");
+        ok(http.send("PUT", "/v1/catalog/register", "{\"Node\":\"here\",\"Address\":\"192.0.2.1\"}"));
+        String sound = consul.session("{'Node':'here','Checks':[],'Behavior':'delete'}");
         consul.put("marked?acquire=" + sound, "1");
         store(KvLayout.SESSIONS + "odd", "{}");
         store(KvLayout.LAST_WRITE + "marked", "null");
