@@ -30,6 +30,10 @@ class FeatureLevelUpgradeTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String KEPT = "/registry/v1/services/kept/instances/a";
     private static final String REPORT = "{'host':'192.0.2.1','ttlSeconds':3600}";
+    private static final String AGENT = "/v1/agent/";
+    private static final String CONSUL_SERVICE =
+            "{'Name':'web','ID':'web-1','Address':'192.0.2.2','Check':{'TTL':'1h'}}";
+    private static final String PASSING = "/v1/health/service/web?passing&consistent";
 
     @Test
     void the_cluster_serves_everything_at_each_step_and_raises_its_level_after_the_last(@TempDir Path directory)
@@ -45,6 +49,7 @@ class FeatureLevelUpgradeTest {
             cluster.awaitServing();
             ok(members.get(0), "PUT", KEPT, REPORT);
             ok(members.get(0), "PUT", KEPT + "/status?value=OUT_OF_SERVICE", "");
+            ok(members.get(0), "PUT", AGENT + "service/register", CONSUL_SERVICE);
             UpgradeLoad load = new UpgradeLoad(members, zooKeeper);
             try {
                 restart(cluster, load, members.get(0), current);
@@ -67,6 +72,10 @@ class FeatureLevelUpgradeTest {
                 load.close();
             }
             assertThat(ok(members.get(1), "PUT", KEPT, REPORT)).contains("\"effectiveStatus\":\"OUT_OF_SERVICE\"");
+            ok(members.get(2), "PUT", AGENT + "service/register", CONSUL_SERVICE);
+            assertThat(JSON.readTree(ok(members.get(1), "GET", PASSING, ""))).hasSize(1);
+            ok(members.get(0), "PUT", AGENT + "service/deregister/web-1", "");
+            assertThat(ok(members.get(1), "GET", "/v1/catalog/services", "")).doesNotContain("web");
             assertThat(Agreement.check(cluster).isLinearizable()).isTrue();
             Awaitility.await()
                     .atMost(TIMEOUT)
@@ -96,6 +105,14 @@ class FeatureLevelUpgradeTest {
                 .contains("\"weight\":5.0", "\"ttlSeconds\":1800", "\"effectiveStatus\":\"DRAINING\"");
         ok(writer, "DELETE", instance + "?why=done", "");
         assertThat(ok(reader, "GET", service + "?consistent", "")).contains("\"instances\":[]");
+
+        ok(writer, "PUT", AGENT + "check/fail/service:web-1", "");
+        assertThat(JSON.readTree(ok(reader, "GET", PASSING, ""))).isEmpty();
+        ok(writer, "PUT", AGENT + "check/pass/service:web-1", "");
+        assertThat(JSON.readTree(ok(reader, "GET", PASSING, ""))).hasSize(1);
+        ok(writer, "PUT", AGENT + "service/register", CONSUL_SERVICE.replace("web", "db"));
+        ok(reader, "PUT", AGENT + "check/pass/service:db-1", "");
+        ok(reader, "PUT", AGENT + "service/deregister/db-1", "");
 
         String session = JSON.readTree(ok(writer, "PUT", "/v1/session/create", "{'TTL':'60s','LockDelay':'0s'}"))
                 .get("ID")

@@ -71,6 +71,16 @@ final class AgentRoutes {
         return writer.choose(request.caller(), changes.edit().rights(), found);
     }
 
+    /** Removing an unknown ID succeeds, unless the ID could be one that is hidden from the caller. */
+    private Optional<Instance> chooseToRemove(
+            WebRequest request, CatalogChanges changes, Stream<RegisteredInstance> found, WebException unknown) {
+        Optional<Instance> chosen = choose(request, changes, found);
+        if (chosen.isEmpty() && !changes.edit().rights().isRoot()) {
+            throw unknown;
+        }
+        return chosen;
+    }
+
     // ------------------------------------------------------------------------------------------------ services
 
     private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
@@ -95,17 +105,20 @@ final class AgentRoutes {
         return write(
                 request,
                 id,
-                (changes, host) -> changes.edit()
-                        .remove(requireService(request, changes, host).key(), "deregistered by its client"));
+                (changes, host) -> chooseToRemove(
+                                request, changes, host.withServiceId(changes.catalog(), id), unknownService(id))
+                        .ifPresent(found -> changes.edit().remove(found.key(), "deregistered by its client")));
     }
 
     private Instance requireService(WebRequest request, CatalogChanges changes, NodeScope host) {
         String id = request.parameter("id");
         return choose(request, changes, host.withServiceId(changes.catalog(), id))
-                .orElseThrow(() -> new WebException(
-                        404,
-                        "Unknown service ID \"" + id
-                                + "\". Ensure that the service ID is passed, not the service name."));
+                .orElseThrow(() -> unknownService(id));
+    }
+
+    private static WebException unknownService(String id) {
+        return new WebException(
+                404, "Unknown service ID \"" + id + "\". Ensure that the service ID is passed, not the service name.");
     }
 
     private CompletionStage<WebResponse> setServiceMaintenance(WebRequest request) {
@@ -187,10 +200,9 @@ final class AgentRoutes {
         return write(
                 request,
                 id,
-                (changes, host) -> changes.removeCheck(
-                        choose(request, changes, host.withCheckId(changes.catalog(), id))
-                                .orElseThrow(() -> unknownCheck(id)),
-                        id));
+                (changes, host) -> chooseToRemove(
+                                request, changes, host.withCheckId(changes.catalog(), id), unknownCheck(id))
+                        .ifPresent(found -> changes.removeCheck(found, id)));
     }
 
     private CompletionStage<WebResponse> report(WebRequest request, CheckStatus status) {

@@ -81,7 +81,7 @@ final class BlockingQueries {
      * @param comparison where keys are compared after a timeout: inline if {@code reader} ends on a reader of the store
      */
     CompletionStage<WebResponse> respond(WebRequest request, Scope scope, Length comparison, Reader reader) {
-        BlockingQueryOptions options = BlockingQueryOptions.of(request.query());
+        BlockingQueryOptions options = BlockingQueryOptions.of(request);
         if (options.index() != 0) {
             return new Query(request, options, scope, comparison, reader).start();
         }
@@ -111,7 +111,7 @@ final class BlockingQueries {
         // Reservations add up, and the response stays the same for as long as the query waits.
         AtomicBoolean isReserved = new AtomicBoolean();
         Caller caller = guard.outlivingLogin(request.caller());
-        BlockingQueryOptions options = BlockingQueryOptions.of(request.query());
+        BlockingQueryOptions options = BlockingQueryOptions.of(request);
         return startPoll(caller, options)
                 .readUntil(
                         () -> reader.read(caller, Freshness.LINEARIZABLE)

@@ -2,13 +2,17 @@ package io.fairlead.server.adapter.consul;
 
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Durations;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +23,22 @@ import org.jspecify.annotations.Nullable;
  * @param maxStaleness how long this member may have been without contact to a leader to respond from its own data; null
  *     if the read must be linearizable
  * @param consistency the mode that the client chose, as Consul names it
- * @param isCached whether the client prefers an old result to an error
+ * @param maxAgeWithoutLeader how old a result the client prefers to an error; null if it prefers the error
  */
 record BlockingQueryOptions(
-        long index, Duration timeout, @Nullable Duration maxStaleness, String consistency, boolean isCached) {
+        long index,
+        Duration timeout,
+        @Nullable Duration maxStaleness,
+        String consistency,
+        @Nullable Duration maxAgeWithoutLeader) {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
     private static final Duration MAX_WAIT = Duration.ofSeconds(ConsulLimits.WAIT.max());
     private static final int JITTER_DIVISOR = 16;
+    private static final Pattern AGE_DIRECTIVE =
+            Pattern.compile("must-revalidate|(?:max-age|stale-if-error)=(\\d{1,15})");
 
-    static BlockingQueryOptions of(RequestFields query) {
+    static BlockingQueryOptions of(WebRequest request) {
+        RequestFields query = request.query();
         Duration maxStaleness = query.find("max_stale")
                 .map(text -> Durations.parse(text)
                         .orElseThrow(() -> new WebException(400, "Invalid max_stale value \"" + text + "\"")))
@@ -42,14 +53,28 @@ record BlockingQueryOptions(
                             + " with ?consistent, conflicting semantics.");
         }
         return new BlockingQueryOptions(
-                index(query), timeout(query), maxStaleness, isConsistent ? "consistent" : "leader", isCached);
+                index(query),
+                timeout(query),
+                maxStaleness,
+                isConsistent ? "consistent" : "leader",
+                isCached ? maxAge(request) : null);
+    }
+
+    /** The age that {@code Cache-Control} allows for a result that cannot be confirmed. */
+    private static Duration maxAge(WebRequest request) {
+        String header = request.headers().find("Cache-Control").orElse("").toLowerCase(Locale.ROOT);
+        return AGE_DIRECTIVE
+                .matcher(header)
+                .results()
+                .map(found -> Duration.ofSeconds(found.group(1) == null ? 0 : Long.parseLong(found.group(1))))
+                .max(Comparator.naturalOrder())
+                .orElse(ChronoUnit.FOREVER.getDuration());
     }
 
     /** How a read that starts now must be made. */
     Freshness freshness(Replica replica) {
-        boolean isLocal = maxStaleness == null
-                ? isCached && !replica.standing().hasLeader()
-                : replica.sinceLeaderContact().compareTo(maxStaleness) <= 0;
+        Duration allowed = maxStaleness != null || replica.standing().hasLeader() ? maxStaleness : maxAgeWithoutLeader;
+        boolean isLocal = allowed != null && replica.sinceLeaderContact().compareTo(allowed) <= 0;
         return isLocal ? Freshness.LOCAL : Freshness.LINEARIZABLE;
     }
 

@@ -113,8 +113,7 @@ final class CatalogChanges {
         Check liveness = catalog().findCheck(old.name(), CatalogChecks.SERF_HEALTH);
         boolean isDerived =
                 old.id().equals(Node.ofHost(old.name(), old.address()).id());
-        boolean isMember = catalog().members().stream().anyMatch(member -> member.isNamed(old.name()));
-        if (liveness != null && liveness.status() != CheckStatus.CRITICAL && (isMember || !isDerived)) {
+        if (liveness != null && liveness.status() != CheckStatus.CRITICAL && !isDerived) {
             throw new WebException(
                     500,
                     "failed inserting node: Error while renaming Node ID: \"" + wanted.id() + "\": Node name "
@@ -235,22 +234,24 @@ final class CatalogChanges {
      * @param description see {@link CatalogCheck#description}
      */
     void putCheck(NodeScope scope, Instance holder, Check check, String description) {
-        releaseCheckId(scope, check.id(), holder.key());
-        Check old = holder.findCheck(check.id());
+        Check taken = releaseCheckId(scope, check.id(), holder.key());
+        Check own = holder.findCheck(check.id());
+        Check old = own == null ? taken : own;
         Instance changed = holder.withCheck(old == null ? check : check.replacing(old));
         edit.change(
                 withExtra(changed, ConsulMetadata.descriptionKey(check.id()), description),
                 "check '" + check.id() + "' " + (old == null ? "registered" : "updated"));
     }
 
-    /** A check ID is unique on its node, but a team cannot take one from another team. */
-    private void releaseCheckId(NodeScope scope, String id, InstanceKey newHolder) {
-        scope.withCheckId(catalog(), id)
+    /** A check ID is unique on its node, but a team cannot take one from another team. Returns the check that had it. */
+    private @Nullable Check releaseCheckId(NodeScope scope, String id, InstanceKey newHolder) {
+        List<Instance> others = scope.withCheckId(catalog(), id)
                 .map(RegisteredInstance::instance)
                 .filter(other -> other.node() != null || other.key().isNode())
                 .filter(other -> !other.key().equals(newHolder) && edit.mayWrite(other.key()))
-                .toList()
-                .forEach(other -> removeCheck(other, id));
+                .toList();
+        others.forEach(other -> removeCheck(other, id));
+        return others.isEmpty() ? null : others.get(0).findCheck(id);
     }
 
     /** Removes a check. Removing the one that stands for maintenance mode ends that mode. */

@@ -45,13 +45,14 @@ record CatalogCheck(String serviceId, Check check, String description) {
     }
 
     private static ObjectNode definition(JsonBody body) {
-        // They often have credentials, and every reader of the service would see them.
-        UnsupportedInput.refuse(body, "Header", "Body");
         ObjectNode json = Json.MAPPER.createObjectNode();
-        for (String field : List.of("HTTP", "Method", "TLSServerName", "TCP", "GRPC")) {
+        for (String field : List.of("HTTP", "Method", "Body", "TLSServerName", "TCP", "GRPC")) {
             if (!body.get(field).text().isEmpty()) {
                 json.put(field, body.get(field).text());
             }
+        }
+        if (!body.get("Header").asStringLists().isEmpty()) {
+            json.set("Header", Json.MAPPER.valueToTree(body.get("Header").asStringLists()));
         }
         for (String field : List.of("TLSSkipVerify", "DisableRedirects", "TCPUseTLS", "GRPCUseTLS")) {
             if (body.get(field).asBoolean()) {

@@ -95,8 +95,35 @@ final class CatalogQueries {
 
     /** A query that depends only on a part of the catalog. */
     WebHandler ofCatalog(Audience audience, ToLongFunction<CatalogRevisions> part, Function<View, Document> renderer) {
-        return request -> blockingQueries.respond(
+        return request -> respond(
+                request, audience, all -> part.applyAsLong(all.snapshot().catalogRevisions()), renderer);
+    }
+
+    /** A query that depends on the node in the path parameter {@code name}. */
+    WebHandler ofNode(Function<View, Document> renderer) {
+        return request -> {
+            String name = requireName(request, "node name");
+            return respond(
+                    request,
+                    Audience.KNOWN_HOSTS,
+                    all -> {
+                        // The caller's own node exists without a record, until another node gets its address.
+                        boolean isImplied = !all.hasNode(name)
+                                && hosts.of(request, all).address().equalsIgnoreCase(name);
+                        return isImplied ? lastChange(all) : all.lastChangeOf(name);
+                    },
+                    renderer);
+        };
+    }
+
+    private CompletionStage<WebResponse> respond(
+            WebRequest request, Audience audience, ToLongFunction<Catalog> part, Function<View, Document> renderer) {
+        return blockingQueries.respond(
                 request, scopeOf(Catalog.INSTANCES), Length.LONG, reader(request, null, audience, part, renderer));
+    }
+
+    private static long lastChange(Catalog catalog) {
+        return catalog.snapshot().catalogRevisions().any();
     }
 
     /** A query that depends on the service in the path parameter {@code name}, and on its nodes. */
@@ -111,7 +138,7 @@ final class CatalogQueries {
                     request,
                     scopeOf(range),
                     Length.LONG,
-                    reader(request, name, Audience.ALL, CatalogRevisions::any, renderer));
+                    reader(request, name, Audience.ALL, CatalogQueries::lastChange, renderer));
         };
     }
 
@@ -121,7 +148,7 @@ final class CatalogQueries {
         return blockingQueries.respondWhen(
                 request,
                 scopeOf(Catalog.INSTANCES),
-                reader(request, null, Audience.HOST, CatalogRevisions::any, renderer),
+                reader(request, null, Audience.HOST, CatalogQueries::lastChange, renderer),
                 condition);
     }
 
@@ -138,30 +165,23 @@ final class CatalogQueries {
             WebRequest request,
             @Nullable String service,
             Audience audience,
-            ToLongFunction<CatalogRevisions> part,
+            ToLongFunction<Catalog> part,
             Function<View, Document> renderer) {
         KeyRange range =
                 service == null ? Catalog.INSTANCES : ServiceKey.of(service).range();
         return (caller, freshness) -> registry.currentSnapshot(caller, range, freshness)
                 .thenCompose(now -> {
                     Rights rights = replica.rights(caller);
-                    CatalogRevisions revisions = now.snapshot().catalogRevisions();
+                    Catalog all = registry.catalog(now.snapshot());
                     // The members have the service "consul" without instances in the store.
                     CompletionStage<Long> index =
                             !rights.mayRead(range) || Catalog.MEMBER_SERVICE.equalsIgnoreCase(service)
-                                    ? completedFuture(revisions.any())
+                                    ? completedFuture(lastChange(all))
                                     : service == null
-                                            ? completedFuture(part.applyAsLong(revisions))
+                                            ? completedFuture(part.applyAsLong(all))
                                             : registry.lastChange(now, ServiceKey.of(service));
                     return index.thenApply(since -> new BlockingQueries.Result(
-                            () -> render(
-                                    request,
-                                    registry.catalog(now.snapshot()),
-                                    rights,
-                                    since,
-                                    service,
-                                    audience,
-                                    renderer),
+                            () -> render(request, all, rights, since, service, audience, renderer),
                             // A restore counts as a change of everything, so that indexes keep rising.
                             Math.max(since, now.restoredRevision()),
                             now.storeRevision(),

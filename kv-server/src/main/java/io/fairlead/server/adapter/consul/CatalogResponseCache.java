@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any; nothing blocks.
  */
 final class CatalogResponseCache {
+    /** Tells a client that sends {@code ?cached} whether an earlier response was used again. */
+    static final String HEADER = "X-Cache";
+
     private static final Set<String> KEY_PARAMETERS = Set.of("tag", "passing", "filter", "format", "node-meta", "near");
     /** A rendering that reads more instances, or takes more slices, yields to smaller ones as costly work. */
     private static final int MAX_QUICK_INSTANCES = 2000;
@@ -102,11 +105,15 @@ final class CatalogResponseCache {
                         .map(field -> Map.entry(field.getKey(), field.getValue()))
                         .toList());
         Cached cached = cache.get(query);
-        CompletionStage<Optional<WebResponse>> shared = cached != null && cached.revision == revision
-                ? completedFuture(cached.response)
+        Cached hit = cached != null && cached.revision == revision ? cached : null;
+        CompletionStage<Optional<WebResponse>> shared = hit != null
+                ? completedFuture(hit.response)
                 : renderOnce(query, revision, () -> new Rendering(request, scope, document).whole());
         return shared.thenCompose(response -> response.map(WebResponse::toFuture)
-                .orElseGet(() -> new Rendering(request, scope, document).streamed()));
+                        .orElseGet(() -> new Rendering(request, scope, document).streamed()))
+                .thenApply(response -> request.query().get("cached") == null
+                        ? response
+                        : response.withHeader(HEADER, hit != null && hit.response.isPresent() ? "HIT" : "MISS"));
     }
 
     /** Whether the client prefers plain text, which a few routes offer. */

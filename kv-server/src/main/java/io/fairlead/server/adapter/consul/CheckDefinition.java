@@ -6,9 +6,7 @@ import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.CheckSpecBuilder;
 import io.fairlead.server.service.registry.CheckStatus;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -61,16 +59,8 @@ final class CheckDefinition {
                     "Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks");
         }
         if (kind == CheckKind.HTTP) {
-            Map<String, List<String>> headers = new HashMap<>();
-            body.get("Header")
-                    .asObject()
-                    .properties()
-                    .forEach(header -> headers.put(
-                            header.getKey(),
-                            new JsonBody(header.getValue())
-                                    .elements().stream().map(JsonBody::text).toList()));
             spec.method(body.get("Method").text())
-                    .headers(headers)
+                    .headers(body.get("Header").asStringLists())
                     .body(body.get("Body").text())
                     .disableRedirects(body.get("DisableRedirects").asBoolean());
         } else {

@@ -80,10 +80,11 @@ record ConsulCatalogJson(String datacenter) {
     /** A service as the catalog has it. */
     static ObjectNode service(RegisteredInstance registered) {
         ObjectNode json = agentService(registered);
-        ObjectNode proxy = json.putObject("Proxy");
+        json.setAll(ConsulMetadata.meshFields(registered));
+        ObjectNode proxy = json.withObjectProperty("Proxy");
         proxy.putObject("MeshGateway");
         proxy.putObject("Expose");
-        json.putObject("Connect");
+        json.withObjectProperty("Connect");
         return withIndexes(json, registered);
     }
 

@@ -75,19 +75,11 @@ final class ConsulCatalogRoutes {
                         queries.ofCatalog(Audience.KNOWN_HOSTS, CatalogRevisions::nodes, this::nodes),
                         FILTER,
                         NODE_META)
-                .add(
-                        "GET",
-                        "/catalog/node/{name}",
-                        queries.ofCatalog(Audience.KNOWN_HOSTS, view -> node(view, true)),
-                        FILTER)
-                .add(
-                        "GET",
-                        "/catalog/node-services/{name}",
-                        queries.ofCatalog(Audience.KNOWN_HOSTS, view -> node(view, false)),
-                        FILTER)
+                .add("GET", "/catalog/node/{name}", queries.ofNode(view -> node(view, true)), FILTER)
+                .add("GET", "/catalog/node-services/{name}", queries.ofNode(view -> node(view, false)), FILTER)
                 .add("GET", "/health/service/{name}", queries.ofService(this::health), FILTER, NODE_META, TAG)
                 .add("GET", "/health/checks/{name}", queries.ofService(this::serviceChecks), FILTER, NODE_META)
-                .add("GET", "/health/node/{name}", queries.ofCatalog(Audience.KNOWN_HOSTS, this::nodeChecks), FILTER)
+                .add("GET", "/health/node/{name}", queries.ofNode(this::nodeChecks), FILTER)
                 .add(
                         "GET",
                         "/health/state/{state}",

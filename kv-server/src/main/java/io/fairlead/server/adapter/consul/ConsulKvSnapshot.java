@@ -11,6 +11,7 @@ import io.fairlead.server.limits.MalformedRecords;
 import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.StoreOps;
+import io.fairlead.server.service.registry.ConsulAttributes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -197,7 +198,8 @@ final class ConsulKvSnapshot {
         return state;
     }
 
-    @Nullable ConsulSession session(String id) {
+    @Nullable
+    ConsulSession session(String id) {
         KeyValue record = records.get(KvLayout.SESSIONS + id);
         return record == null ? null : ConsulSession.parse(record);
     }
@@ -207,7 +209,7 @@ final class ConsulKvSnapshot {
                 .map(record -> MalformedRecords.parseOrSkip(
                         "Consul flag or lock record",
                         record,
-                        any -> ConsulMetadata.fromJson(record.getValue().toStringUtf8(), type)));
+                        any -> ConsulAttributes.fromJson(record.getValue().toStringUtf8(), type)));
     }
 
     static RangeRequest rangeRequest(KeyRange range) {

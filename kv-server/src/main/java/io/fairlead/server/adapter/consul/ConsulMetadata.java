@@ -15,6 +15,7 @@ import java.util.Map;
 /** Consul attributes that only this adapter reads. They are stored in a record's extras and returned unchanged. */
 final class ConsulMetadata {
     static final String ADDRESSES = "consul.taggedAddresses";
+    static final String MESH = "consul.mesh";
     static final String TAG_OVERRIDE = "consul.enableTagOverride";
     private static final String DESCRIPTION_PREFIX = "consul.check.";
 
@@ -22,6 +23,11 @@ final class ConsulMetadata {
 
     static ObjectNode taggedAddresses(RegisteredInstance registered) {
         return readObject(registered, ADDRESSES);
+    }
+
+    static ObjectNode meshFields(RegisteredInstance registered) {
+        return ConsulAttributes.read(
+                registered, MESH, Json.MAPPER.createObjectNode(), text -> MeshFields.of(new JsonBody(parse(text))));
     }
 
     /** The extra that has a {@link CatalogCheck#description}. */
@@ -40,15 +46,13 @@ final class ConsulMetadata {
     }
 
     private static ObjectNode readObject(RegisteredInstance registered, String name) {
-        return ConsulAttributes.read(registered, name, Json.MAPPER.createObjectNode(), text -> {
-            // Deep nesting would make the whole list that contains it unwritable.
-            RequestJson.check(text.getBytes(UTF_8));
-            return ConsulAttributes.fromJson(text, ObjectNode.class);
-        });
+        return ConsulAttributes.read(registered, name, Json.MAPPER.createObjectNode(), ConsulMetadata::parse);
     }
 
-    static <T> T fromJson(String text, Class<T> type) {
-        return ConsulAttributes.fromJson(text, type);
+    private static ObjectNode parse(String text) {
+        // Deep nesting would make the whole list that contains it unwritable.
+        RequestJson.check(text.getBytes(UTF_8));
+        return ConsulAttributes.fromJson(text, ObjectNode.class);
     }
 
     static String toJson(Object value) {

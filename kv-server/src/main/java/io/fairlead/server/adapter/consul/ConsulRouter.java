@@ -80,7 +80,7 @@ final class ConsulRouter {
         WebHandler parsing = request -> {
             JsonBody body = JsonBody.parse(request.body());
             UnsupportedInput.check(body);
-            requireLocal(path, body.get("Datacenter").text());
+            requireLocal(path, body.json().isObject() ? body.get("Datacenter").text() : "");
             return handler.handle(request, body);
         };
         return add(

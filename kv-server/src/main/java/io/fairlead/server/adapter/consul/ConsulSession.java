@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MalformedRecords;
+import io.fairlead.server.service.registry.ConsulAttributes;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -61,7 +62,7 @@ record ConsulSession(
         String text = record.getValue().toStringUtf8();
         boolean isEnding = text.startsWith(ENDING);
         ConsulSession stored =
-                ConsulMetadata.fromJson(text.substring(isEnding ? ENDING.length() : 0), ConsulSession.class);
+                ConsulAttributes.fromJson(text.substring(isEnding ? ENDING.length() : 0), ConsulSession.class);
         if (Stream.of(stored.id, stored.name, stored.node).anyMatch(Objects::isNull)
                 || !record.getKey().equals(KvLayout.bytes(stored.storeKey()))) {
             throw new IllegalArgumentException("a field is missing, or the id is not that of the key");

@@ -18,7 +18,7 @@ final class FilterFields {
         MAP,
         /** An object, or a list of objects. */
         OBJECT,
-        /** A part of the service mesh. It is always empty here, so its fields are not listed. */
+        /** A part of the service mesh, in which any selector is accepted. */
         MESH
     }
 
@@ -53,7 +53,7 @@ final class FilterFields {
             .with(MESH, "Proxy");
 
     private static final FilterFields CHECK = object(
-                    "Node CheckID Name Status Notes Output ServiceID ServiceName FieldType Interval Timeout Namespace Partition PeerName")
+                    "Node CheckID Name Status Notes Output ServiceID ServiceName Type Interval Timeout Namespace Partition PeerName")
             .with(NUMBER, "ExposedPort")
             .with(LIST, "ServiceTags");
 

@@ -15,11 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.StreamSupport;
 
 /**
  * A JSON request body, or a value within one. Field names may be written as {@code EnableTagOverride} or
- * {@code enable_tag_override}.
+ * {@code enable_tag_override}. A value of the wrong type is an error, unless it is empty.
  */
 record JsonBody(JsonNode json) {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -44,7 +43,7 @@ record JsonBody(JsonNode json) {
 
     /** Returns a field, which may be missing. */
     JsonBody get(String name) {
-        JsonNode exact = json.path(name);
+        JsonNode exact = require(json.isObject(), "an object").path(name);
         if (!exact.isMissingNode() || !json.isObject()) {
             return new JsonBody(exact.isNull() ? MissingNode.getInstance() : exact);
         }
@@ -67,7 +66,7 @@ record JsonBody(JsonNode json) {
     }
 
     String text() {
-        return json.asText("");
+        return require(json.isValueNode(), "a string").asText("");
     }
 
     String textOr(String ifEmpty) {
@@ -79,7 +78,7 @@ record JsonBody(JsonNode json) {
     }
 
     boolean asBoolean() {
-        return json.asBoolean(false);
+        return require(json.asText().matches("true|false|1"), "true or false").asBoolean(false);
     }
 
     /** Returns the value as an integer, or the default if it is missing. */
@@ -112,20 +111,39 @@ record JsonBody(JsonNode json) {
     }
 
     List<JsonBody> elements() {
-        return StreamSupport.stream(json.spliterator(), false)
+        return require(json.isArray(), "a list")
+                .valueStream()
                 .map(JsonBody::new)
                 .toList();
     }
 
     Map<String, String> asStringMap() {
         Map<String, String> texts = new LinkedHashMap<>();
-        json.properties()
-                .forEach(field -> texts.put(field.getKey(), field.getValue().asText("")));
+        asObject().properties().forEach(field -> texts.put(field.getKey(), new JsonBody(field.getValue()).text()));
         return texts;
     }
 
-    /** Returns the unmodified JSON object; an empty one if the value is not an object. */
+    /** Returns HTTP headers. A single value may stand for a list. */
+    Map<String, List<String>> asStringLists() {
+        Map<String, List<String>> lists = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> field : asObject().properties()) {
+            JsonBody value = new JsonBody(field.getValue());
+            lists.put(field.getKey(), value.json.isTextual() ? List.of(value.text()) : value.asStrings());
+        }
+        return lists;
+    }
+
+    /** Returns the unmodified JSON object; an empty one if the value is missing. */
     ObjectNode asObject() {
-        return json instanceof ObjectNode object ? object : Json.MAPPER.createObjectNode();
+        return require(json.isObject(), "an object") instanceof ObjectNode object
+                ? object
+                : Json.MAPPER.createObjectNode();
+    }
+
+    private JsonNode require(boolean hasType, String type) {
+        if (!hasType && !(json.isEmpty() && json.asText("").matches("0?"))) {
+            throw new WebException(400, "Request decode failed: '" + json + "' is not " + type);
+        }
+        return json;
     }
 }

@@ -91,23 +91,23 @@ final class KvRoutes {
                                 empty.read(
                                         store, ConsulKvSnapshot.requiredRanges(names, operations, rights), any -> {}),
                                 rights,
-                                query,
+                                request,
                                 key));
     }
 
     private BlockingReads.IndexedResponse findKey(
-            KvStore store, ConsulKvSnapshot snapshot, Rights rights, RequestFields query, String name) {
+            KvStore store, ConsulKvSnapshot snapshot, Rights rights, WebRequest request, String name) {
         KeyState key = snapshot.key(name);
         // Clients use the ModifyIndex and the index of a key in place of each other. After the end of a lock's session,
         // the ModifyIndex is below the revision of that change, so it cannot be compared with a higher index.
         boolean hasLostHolder = key.modifyIndex != snapshot.modRevision(names.storeKey(name));
         boolean isModifyIndex = hasLostHolder
-                ? BlockingQueryOptions.of(query).index() <= key.modifyIndex
+                ? BlockingQueryOptions.of(request).index() <= key.modifyIndex
                 : key.exists() && (key.lockIndex == 0 || key.session != null);
         WebResponse response;
         if (!key.exists()) {
             response = WebResponse.empty(404);
-        } else if (hasParameter(query, "raw")) {
+        } else if (hasParameter(request.query(), "raw")) {
             response = WebResponse.of(200, "text/plain; charset=utf-8", HttpBody.of(key.value.toByteArray()))
                     .withHeader("x-content-type-options", "nosniff")
                     .withHeader("content-security-policy", "sandbox");
@@ -295,7 +295,7 @@ final class KvRoutes {
         Replica replica = reads.replica();
         boolean isReadOnly = operations.stream().allMatch(KvOperation::isRead) && catalog.isReadOnly();
         Freshness freshness = isReadOnly && catalog.isEmpty() && replica.isWhole()
-                ? BlockingQueryOptions.of(request.query()).freshness(replica)
+                ? BlockingQueryOptions.of(request).freshness(replica)
                 : Freshness.LINEARIZABLE;
         BiFunction<KvTxnResult, CatalogTxn.Outcome, WebResponse> render = (outcome, ofCatalog) ->
                 txnResponse(outcome, catalog, ofCatalog, isReadOnly ? QueryMeta.of(replica, freshness) : null);

@@ -21,7 +21,10 @@ record QueryMeta(boolean knowsLeader, long lastContactMillis) {
     }
 
     WebResponse addTo(WebResponse response) {
-        return response.withHeader("X-Consul-KnownLeader", Boolean.toString(knowsLeader))
+        WebResponse aged = "HIT".equals(response.headers().get(CatalogResponseCache.HEADER))
+                ? response.withHeader("Age", Long.toString(lastContactMillis / 1000))
+                : response;
+        return aged.withHeader("X-Consul-KnownLeader", Boolean.toString(knowsLeader))
                 .withHeader("X-Consul-LastContact", Long.toString(lastContactMillis));
     }
 }

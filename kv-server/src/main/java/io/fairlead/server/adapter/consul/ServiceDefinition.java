@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.consul;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.ConsulAttributes;
@@ -41,7 +42,7 @@ record ServiceDefinition(
         if (ANY_ADDRESS.contains(body.get("Address").text())) {
             throw new WebException(400, "Invalid service address");
         }
-        return parse(body, name);
+        return parse(body, name, new HashMap<>());
     }
 
     /** Parses the service of a catalog request. Consul reports these errors with status 500. */
@@ -53,11 +54,15 @@ record ServiceDefinition(
         if (ANY_ADDRESS.contains(body.get("Address").text())) {
             throw new WebException(500, "Invalid service address");
         }
-        return parse(body, name);
+        Map<String, String> extras = new HashMap<>();
+        ObjectNode mesh = MeshFields.of(body);
+        if (!mesh.isEmpty()) {
+            extras.put(ConsulMetadata.MESH, ConsulMetadata.toJson(mesh));
+        }
+        return parse(body, name, extras);
     }
 
-    private static ServiceDefinition parse(JsonBody body, String name) {
-        Map<String, String> extras = new HashMap<>();
+    private static ServiceDefinition parse(JsonBody body, String name, Map<String, String> extras) {
         extras.put(ConsulAttributes.TAGS, ConsulMetadata.toJson(body.get("Tags").asStrings()));
         if (!body.get("TaggedAddresses").asObject().isEmpty()) {
             extras.put(
@@ -93,7 +98,7 @@ record ServiceDefinition(
     /**
      * Parses the checks of an agent's registration. Of several with the same ID, the last one applies.
      *
-     * @param localHost the address that {@code localhost} stands for
+     * @param localHost the address that a loopback host in a target stands for
      */
     List<Check> checks(JsonBody body, String localHost) {
         List<JsonBody> definitions = Stream.concat(Stream.of(body.get("Check")), body.get("Checks").elements().stream())

@@ -54,8 +54,8 @@ record SessionTerms(
 
     /** Reads a request. As in Consul, an empty list in either of the fields for node checks removes the default. */
     static SessionTerms parse(JsonBody body) {
-        List<String> checks = ids(body.get("Checks"));
-        List<String> nodeChecks = ids(body.get("NodeChecks"));
+        List<String> checks = body.get("Checks").asStrings();
+        List<String> nodeChecks = body.get("NodeChecks").asStrings();
         boolean hasNoDefault = (checks.isEmpty() && body.has("Checks")) || body.has("NodeChecks");
         SessionTerms terms = new SessionTerms(
                 body.get("TTL").json().isTextual() ? body.get("TTL").text() : "",
@@ -68,13 +68,6 @@ record SessionTerms(
         ConsulResponses.check(ConsulLimits.SESSION_CHECKS, terms.checkIds().count());
         ConsulResponses.check(ConsulLimits.SESSION_NAME, terms.ttl.length());
         return terms;
-    }
-
-    private static List<String> ids(JsonBody list) {
-        if (list.isPresent() && !list.json().isArray()) {
-            throw new IllegalArgumentException("Request decode failed: the checks of a session must be an array");
-        }
-        return list.elements().stream().map(JsonBody::text).toList();
     }
 
     Stream<String> checkIds() {

@@ -21,6 +21,7 @@ final class UnsupportedInput {
             "peer", "/(catalog|health)/.*",
             "sameness-group", "/(catalog|health)/.*",
             "segment", "/agent/members",
+            "wan", "/agent/members",
             "filter", "/(catalog/(node|service)|health/|agent/(services|checks|members)).*",
             "node-meta", "/(catalog/(nodes|service)|health/(service|checks|state)).*",
             "tag", "/(catalog|health)/service/.*");
@@ -29,7 +30,7 @@ final class UnsupportedInput {
 
     /** Fields that no route implements, in the form of {@link JsonBody#normalize}. */
     private static final Set<String> FIELDS = normalized("Namespace Partition PeerName"
-            + " Kind Proxy ProxyDestination Connect SocketPath Locality"
+            + " ProxyDestination SocketPath Locality"
             + " Args ScriptArgs Script DockerContainerID AliasNode AliasService H2PING UDP OSService");
 
     /** Fields whose objects have fields of Consul's. The names in other objects, such as {@code Meta}, are the client's. */

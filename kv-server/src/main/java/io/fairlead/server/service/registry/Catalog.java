@@ -94,6 +94,14 @@ public final class Catalog {
                 : null;
     }
 
+    /** A revision since which {@link #node}, its instances and their checks have not changed, whoever may see them. */
+    public long lastChangeOf(String nameOrId) {
+        CatalogRevisions revisions = snapshot.catalogRevisions();
+        return !hasNode(nameOrId) && nodeWithId(nameOrId) != null
+                ? revisions.any()
+                : revisions.ofNode(nameOrId, snapshot.unfiltered());
+    }
+
     /** Whether a node exists, whoever may see it. */
     public boolean hasNode(String name) {
         return described(name) != null

@@ -37,20 +37,26 @@ final class InstanceLoader {
     /**
      * Reads the instances of some ranges, which must be in order. This is a long read.
      *
+     * @param catalogRevision a revision since which the {@link Catalog} has not changed
      * @param known its instances are shared instead of being parsed again, where they are the same
      * @param fits is given the memory that is used in addition to {@code known}. Once it returns false, the instances
      *     are only measured.
      * @throws RefusedException if the revision is compacted or in the future
      */
     static LoadResult load(
-            KvStore store, List<KeyRange> ranges, long revision, RegistrySnapshot known, LongPredicate fits) {
+            KvStore store,
+            List<KeyRange> ranges,
+            long revision,
+            long catalogRevision,
+            RegistrySnapshot known,
+            LongPredicate fits) {
         Load load = new Load(known, fits);
         ranges.forEach(range -> StoreOps.scan(store, range, revision, load::add));
         RegistrySnapshot.Builder builder = load.builder;
         if (builder == null) {
             return new LoadResult(null, load.heapBytes, revision);
         }
-        builder.advanceTo(revision);
+        builder.advanceTo(revision, catalogRevision);
         return new LoadResult(builder.build(), load.heapBytes, revision);
     }
 

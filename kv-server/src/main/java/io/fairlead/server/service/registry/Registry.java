@@ -592,12 +592,9 @@ public final class Registry {
         if (current == null) {
             throw cache.unavailable();
         }
-        InstanceLoader.LoadResult past = InstanceLoader.load(
-                store,
-                replica.rights(caller).readable(range),
-                revision == 0 ? store.currentRevision() : revision,
-                current,
-                bytes -> {
+        long at = revision == 0 ? store.currentRevision() : revision;
+        InstanceLoader.LoadResult past =
+                InstanceLoader.load(store, replica.rights(caller).readable(range), at, at, current, bytes -> {
                     replica.memory().checkResponseSize(bytes);
                     return true;
                 });

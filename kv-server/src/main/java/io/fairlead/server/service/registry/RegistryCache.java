@@ -118,10 +118,12 @@ final class RegistryCache implements WatchListener {
         State before = state;
         RegistrySnapshot known = before == null ? RegistrySnapshot.EMPTY : before.snapshot;
         boolean mayFit = index.mayFit();
+        long revision = store.currentRevision();
         InstanceLoader.LoadResult all = InstanceLoader.load(
                 store,
                 List.of(InstanceKey.all()),
-                store.currentRevision(),
+                revision,
+                store.lastChange(List.of(InstanceKey.ofNodes("", true), Catalog.INSTANCES)),
                 known,
                 bytes -> mayFit && index.tryHold(known.heapBytes() + bytes));
         RegistrySnapshot snapshot = all.snapshot();
@@ -183,7 +185,8 @@ final class RegistryCache implements WatchListener {
     }
 
     /** The current snapshot; null until the instances are loaded and the watch has started. */
-    @Nullable RegistrySnapshot snapshot() {
+    @Nullable
+    RegistrySnapshot snapshot() {
         State now = state;
         return isWatching && now != null ? now.snapshot : null;
     }

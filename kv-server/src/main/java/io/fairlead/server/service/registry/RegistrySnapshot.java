@@ -36,7 +36,8 @@ public final class RegistrySnapshot {
 
     /** Makes a snapshot a view of those instances in a range of {@code source} that a user may read. */
     private record Filter(RegistrySnapshot source, Rights rights, KeyRange range) {
-        @Nullable Service find(ServiceKey key) {
+        @Nullable
+        Service find(ServiceKey key) {
             Service service = source.find(key);
             KeyRange keys = key.range();
             if (service == null || !keys.meets(range) || !rights.mayReadAny(keys)) {
@@ -266,7 +267,8 @@ public final class RegistrySnapshot {
         }
 
         /** Removes an instance. Returns its previous value, or null if there was none. */
-        @Nullable RegisteredInstance remove(InstanceKey key, long atRevision) {
+        @Nullable
+        RegisteredInstance remove(InstanceKey key, long atRevision) {
             revision = Math.max(revision, atRevision);
             Changes changes = changesOf(key);
             RegisteredInstance old =
@@ -288,9 +290,9 @@ public final class RegistrySnapshot {
             catalogRevisions = catalogRevisions.after(atRevision, old, now, before);
         }
 
-        /** Records that there are no other changes up to this revision, at which the instances were loaded. */
-        void advanceTo(long atRevision) {
-            catalogRevisions = CatalogRevisions.at(atRevision);
+        /** Records the revision at which the instances were loaded, and one since which the catalog has not changed. */
+        void advanceTo(long atRevision, long catalogRevision) {
+            catalogRevisions = CatalogRevisions.at(Math.min(atRevision, catalogRevision));
             revision = Math.max(revision, atRevision);
         }
 

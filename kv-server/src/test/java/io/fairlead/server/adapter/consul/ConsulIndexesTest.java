@@ -126,6 +126,11 @@ class ConsulIndexesTest {
                         .path("KnownLeader")
                         .asBoolean(true))
                 .isFalse();
+        assertThat(one.get("stale?cached&raw").body()).isEqualTo("v");
+        assertThat(one.http()
+                        .send("GET", "/v1/kv/stale?cached", "", "Cache-Control", "max-age=0")
+                        .status())
+                .isGreaterThanOrEqualTo(500);
         assertThat(one.get("stale?max_stale=1ms").status()).isGreaterThanOrEqualTo(500);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +42,8 @@ class ConsulInputTest {
 
     @Test
     void unsupported_input_is_named_in_the_error() {
+        assertRefused(consul.http().send("GET", "/v1/agent/members?wan=1"), 400, "\"wan\"");
+        assertRefused(put("agent/service/register", "{'Name':'a','Kind':'mesh-gateway'}"), 400, "\"Kind\"");
         assertRefused(consul.get("a?ns=team"), 400, "\"ns\"");
         assertRefused(consul.http().send("GET", "/v1/health/service/a?peer=p"), 400, "\"peer\"");
         assertRefused(put("agent/service/register", "{'Name':'a','connect':{'sidecar_service':{}}}"), 400, "connect");
@@ -51,9 +54,24 @@ class ConsulInputTest {
     }
 
     @Test
+    void a_value_of_the_wrong_type_is_refused() {
+        for (String field : List.of(
+                "'Tags':'blue'",
+                "'Meta':['a']",
+                "'Meta':{'a':{'b':'c'}}",
+                "'Check':[{'TTL':'1m'}]",
+                "'Checks':{'TTL':'1m'}",
+                "'Weights':5",
+                "'EnableTagOverride':'yes'",
+                "'Address':['a']")) {
+            assertRefused(put("agent/service/register", "{'Name':'a'," + field + "}"), 400, "Request decode failed");
+        }
+    }
+
+    @Test
     void what_clients_send_by_default_is_accepted() {
         String service =
-                "{'Name':'plain','Kind':'','Namespace':'default','Meta':{'Kind':'x'},'Connect':{'Native':false},"
+                "{'Name':'plain','TaggedAddresses':[],'Tags':null,'Kind':'','Namespace':'default','Meta':{'Kind':'x'},'Connect':{'Native':false},"
                         + "'Proxy':{'MeshGateway':{},'Expose':{},'Upstreams':null}}";
 
         assertThat(put("agent/service/register?ns=&partition=default", service).status())

@@ -77,7 +77,7 @@ class ConsulNodesTest {
         assertThat(put("10.1.0.9", "agent/check/pass/service:web", "").status()).isEqualTo(404);
 
         change("10.1.0.0, 10.9.0.1", "agent/service/deregister/web", "");
-        assertThat(put("10.1.0.0", "agent/service/deregister/web", "").status()).isEqualTo(404);
+        change("10.1.0.0", "agent/service/deregister/web", "");
         register("10.1.0.2", "{'Name':'web','Port':2}");
         assertThat(values("catalog/service/web", "/Node")).containsExactly("10.1.0.1", "10.1.0.2");
         assertThat(get("10.1.0.2", "agent/services").at("/web/Port").asInt()).isEqualTo(2);
@@ -222,6 +222,58 @@ class ConsulNodesTest {
         assertThat(blocked.join().body()).contains("warning");
         change("10.10.0.1", "agent/check/pass/service:watched", "");
         assertThat(indexOf(http.send("GET", "/v1/catalog/services"))).isEqualTo(names);
+    }
+
+    @Test
+    void the_index_of_a_node_moves_with_its_services_and_checks_only() {
+        catalog("register", "{'Node':'own','Address':'10.12.0.1','Service':{'Service':'first'}}");
+        catalog("register", "{'Node':'own','Address':'10.12.0.1','Service':{'Service':'second'}}");
+        for (String path : List.of("/v1/catalog/node/own", "/v1/catalog/node-services/own", "/v1/health/node/own")) {
+            long index = indexOf(http.send("GET", path));
+            catalog("register", "{'Node':'next','Address':'10.12.0.2','Service':{'Service':'first'}}");
+            catalog("deregister", "{'Node':'next'}");
+            assertThat(indexOf(http.send("GET", path))).as(path).isEqualTo(index);
+        }
+
+        for (String removal : List.of("{'Node':'own','ServiceID':'first'}", "{'Node':'own'}")) {
+            long index = indexOf(http.send("GET", "/v1/catalog/node/own"));
+            catalog("deregister", removal);
+            assertThat(indexOf(http.send("GET", "/v1/catalog/node/own?index=" + index)))
+                    .isGreaterThan(index);
+        }
+    }
+
+    @Test
+    void the_catalog_returns_what_it_only_stores() {
+        catalog(
+                "register",
+                "{'Node':'stored','Address':'10.13.0.1','Service':{'Service':'proxy','Kind':'connect-proxy',"
+                        + "'Proxy':{'destination_service_name':'db','Upstreams':[{'DestinationName':'a','LocalBindPort':1}]}},"
+                        + "'Check':{'Name':'up','Definition':{'HTTP':'http://db','Header':{'X-A':['b']}}}}");
+        catalog(
+                "register",
+                "{'Node':'stored','SkipNodeUpdate':true,'Service':{'Service':'db','Connect':{'Native':true}}}");
+
+        assertThat(values("catalog/service/proxy", "/ServiceKind")).containsExactly("connect-proxy");
+        assertThat(values(
+                        "health/service/proxy?filter=Service.Proxy.DestinationServiceName==db",
+                        "/Service/Proxy/Upstreams/0/LocalBindPort"))
+                .containsExactly("1");
+        assertThat(values("catalog/service/db", "/ServiceConnect/Native")).containsExactly("true");
+        assertThat(values("health/node/stored?filter=Type==http", "/Definition/Header/X-A/0"))
+                .containsExactly("b");
+    }
+
+    @Test
+    void a_cached_query_says_whether_an_earlier_response_was_used() {
+        String path = "/v1/health/service/cached?cached";
+        assertThat(http.send("GET", path).headers().firstValue("X-Cache")).contains("MISS");
+        assertThat(http.send("GET", path).headers().map())
+                .containsEntry("x-cache", List.of("HIT"))
+                .containsEntry("age", List.of("0"));
+
+        register("10.14.0.1", "{'Name':'cached'}");
+        assertThat(http.send("GET", path).headers().firstValue("X-Cache")).contains("MISS");
     }
 
     @Test

@@ -57,23 +57,17 @@ record IntendedDifference(String reason, String request, String where, String co
                     "text/plain",
                     "text/plain; charset=utf-8"),
             new IntendedDifference(
-                    "There is no index per node, so a query for one node also wakes for changes on others.",
-                    "GET (catalog/node|catalog/node-services|health/node)/.*",
-                    "/index",
-                    "same|lower",
-                    "higher"),
-            new IntendedDifference(
-                    "Later versions of Consul also respond with 404 when an unknown ID is deregistered.",
-                    "PUT agent/(check|service)/deregister/.*",
-                    "/status",
-                    "200 ",
-                    "404 Unknown .*"),
-            new IntendedDifference(
                     "Later versions of Consul respond with 404 to an unknown ID, and clients then register again.",
                     "PUT agent/.*",
                     "/status|/body",
                     "(500 )?.*(Unknown|does not|No service registered).*",
                     "(404 )?(Unknown (check|service) ID|ServiceID .* does not exist).*"),
+            new IntendedDifference(
+                    "A service or node is one record with its checks, so the index of either also moves with the other.",
+                    "GET (catalog/(node|nodes|node-services)|health/(node|checks|state))\\b.*",
+                    "/index",
+                    "same|lower",
+                    "higher"),
             new IntendedDifference(
                     "Each server chooses the IDs of nodes.", "GET .*", ".*/ID", "[0-9a-f-]{36}", "[0-9a-f-]{36}"),
             new IntendedDifference(

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLEncoder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +25,10 @@ final class RandomConsulRequests {
     private final String keyPrefix;
     private final List<String> nodes;
     private final List<Request> reads = new ArrayList<>();
+
+    /** Replacing the checks ends maintenance mode in Consul. In Fairlead, only an operator ends it. */
+    private final Set<String> wasInMaintenance = new HashSet<>();
+
     private String host = HOSTS.get(0);
 
     /** A request from a host. See {@link ComparedServer} for its placeholders. */
@@ -162,7 +168,10 @@ final class RandomConsulRequests {
         return switch (random.nextInt(14)) {
             case 0, 1, 2, 3, 4 ->
                 put(
-                        "agent/service/register" + sometimes(5, "?replace-existing-checks=true"),
+                        "agent/service/register"
+                                + (wasInMaintenance.contains(host + id)
+                                        ? ""
+                                        : sometimes(5, "?replace-existing-checks=true")),
                         object(
                                 serviceFields(id, "Name"),
                                 random.nextInt(4) == 0
@@ -176,11 +185,13 @@ final class RandomConsulRequests {
                         "agent/check/register",
                         ttlCheck(any("'Name':'disk'", "'ID':'extra','Name':'Extra','ServiceID':'" + id + "'")));
             case 7 -> put("agent/check/deregister/" + checkId(), "");
-            case 8 ->
-                put(
+            case 8 -> {
+                wasInMaintenance.add(host + id);
+                yield put(
                         "agent/service/maintenance/" + id
                                 + query("enable=" + any("true", "false"), sometimes(2, "reason=work")),
                         "");
+            }
             case 9 -> put("agent/maintenance?enable=" + any("true", "false", "false"), "");
             case 10 ->
                 put(

@@ -143,7 +143,7 @@ class RegistryWritesTest {
         }
 
         assertThat(client.get("busy/instances/busy").get("metadata")).hasSize(160);
-        assertThat(client.get("busy/instances/busy").at("/check/further")).hasSize(5);
+        assertThat(client.get("busy/instances/busy").get("checks")).hasSize(6);
     }
 
     @Test
