@@ -61,8 +61,7 @@ final class Fleet {
     }
 
     /** The committed record of an instance; null if there is none. */
-    @Nullable
-    Instance record(String id) {
+    @Nullable Instance record(String id) {
         return records.get(id);
     }
 

@@ -50,8 +50,7 @@ final class CatalogQueries {
      */
     record View(WebRequest request, Catalog catalog, Rights rights, NodeScope host) {
         /** A node by its name or ID. The caller's own always exists, as the node of its agent would. */
-        @Nullable
-        Node node(String nameOrId) {
+        @Nullable Node node(String nameOrId) {
             Node node = catalog.node(nameOrId);
             if (node == null && host.node().isNamed(nameOrId)) {
                 return Node.ofHost(host.node().name(), host.address());

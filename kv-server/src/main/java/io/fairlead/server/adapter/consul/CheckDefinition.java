@@ -26,7 +26,7 @@ final class CheckDefinition {
      *
      * @param defaultId the ID to use if the definition has none
      * @param defaultName the name to use if the definition has none
-     * @param localHost the address that {@code localhost} in the target stands for
+     * @param localHost the address that a loopback host in the target stands for
      */
     static Check parse(JsonBody body, String defaultId, String defaultName, String localHost) {
         UnsupportedInput.refuseOthers(body, FIELDS);

@@ -198,8 +198,7 @@ final class ConsulKvSnapshot {
         return state;
     }
 
-    @Nullable
-    ConsulSession session(String id) {
+    @Nullable ConsulSession session(String id) {
         KeyValue record = records.get(KvLayout.SESSIONS + id);
         return record == null ? null : ConsulSession.parse(record);
     }

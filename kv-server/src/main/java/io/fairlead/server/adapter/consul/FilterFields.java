@@ -122,8 +122,7 @@ final class FilterFields {
     }
 
     /** A field of this one; null if there is none. */
-    @Nullable
-    FilterFields get(String name) {
+    @Nullable FilterFields get(String name) {
         return type == FieldType.MESH ? this : fields.get(type == FieldType.MAP ? ANY_KEY : name);
     }
 }

@@ -70,8 +70,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         }
 
         /** The request that follows a redirect; null if the response is none. */
-        @Nullable
-        Request redirectedBy(Response response) {
+        @Nullable Request redirectedBy(Response response) {
             if (!REDIRECTS.contains(response.status) || response.location.isEmpty()) {
                 return null;
             }

@@ -78,8 +78,7 @@ final class ProberRoster {
     }
 
     /** This member's share, if it includes the instance. The first call makes the member apply for a share. */
-    @Nullable
-    Share shareWith(InstanceKey key) {
+    @Nullable Share shareWith(InstanceKey key) {
         if (!isNeeded) {
             isNeeded = true;
             worker.execute(this::tick);
@@ -91,8 +90,7 @@ final class ProberRoster {
      * The token for a result about {@code observed}; null if the share has ended or lost the instance. The roster is read
      * after the record, so a record that a later owner has written is never replaced.
      */
-    @Nullable
-    FencingToken tokenFor(Share expected, RegisteredInstance observed) {
+    @Nullable FencingToken tokenFor(Share expected, RegisteredInstance observed) {
         read();
         if (!expected.equals(shareWith(observed.instance().key()))) {
             return null;

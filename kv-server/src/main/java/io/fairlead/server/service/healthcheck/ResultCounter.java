@@ -11,8 +11,7 @@ final class ResultCounter {
     private long failures;
 
     /** Counts a result, and returns the status that the check should have now; null if it keeps what it has. */
-    @Nullable
-    CheckStatus count(Check check, CheckStatus result) {
+    @Nullable CheckStatus count(Check check, CheckStatus result) {
         boolean isFailure = result == CheckStatus.CRITICAL;
         failures = isFailure ? failures + 1 : 0;
         successes = isFailure ? 0 : successes + 1;

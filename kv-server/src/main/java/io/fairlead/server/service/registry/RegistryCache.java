@@ -185,8 +185,7 @@ final class RegistryCache implements WatchListener {
     }
 
     /** The current snapshot; null until the instances are loaded and the watch has started. */
-    @Nullable
-    RegistrySnapshot snapshot() {
+    @Nullable RegistrySnapshot snapshot() {
         State now = state;
         return isWatching && now != null ? now.snapshot : null;
     }

@@ -34,8 +34,7 @@ public final class RegistryEdit {
         final StoredInstance stored;
 
         /** Null if the record is absent or removed. */
-        @Nullable
-        Instance value;
+        @Nullable Instance value;
 
         /** Null if the record is only read. */
         InstanceWriter.@Nullable Kind kind;

@@ -36,8 +36,7 @@ public final class RegistrySnapshot {
 
     /** Makes a snapshot a view of those instances in a range of {@code source} that a user may read. */
     private record Filter(RegistrySnapshot source, Rights rights, KeyRange range) {
-        @Nullable
-        Service find(ServiceKey key) {
+        @Nullable Service find(ServiceKey key) {
             Service service = source.find(key);
             KeyRange keys = key.range();
             if (service == null || !keys.meets(range) || !rights.mayReadAny(keys)) {
@@ -166,8 +165,7 @@ public final class RegistrySnapshot {
     }
 
     /** The record of a node, whoever may read it; null if there is none. */
-    @Nullable
-    RegisteredInstance nodeRecord(String name) {
+    @Nullable RegisteredInstance nodeRecord(String name) {
         boolean isValid = !name.isBlank() && Node.folded(name).length() <= RegistryLimits.NAME.max();
         return isValid ? unfiltered().find(InstanceKey.ofNode(name)) : null;
     }
@@ -267,8 +265,7 @@ public final class RegistrySnapshot {
         }
 
         /** Removes an instance. Returns its previous value, or null if there was none. */
-        @Nullable
-        RegisteredInstance remove(InstanceKey key, long atRevision) {
+        @Nullable RegisteredInstance remove(InstanceKey key, long atRevision) {
             revision = Math.max(revision, atRevision);
             Changes changes = changesOf(key);
             RegisteredInstance old =

@@ -70,8 +70,7 @@ record StoredInstance(
     }
 
     /** Null also for a malformed record, which a registration replaces and other changes do not find. */
-    @Nullable
-    Instance instance() {
+    @Nullable Instance instance() {
         return registered == null || isMalformed ? null : registered.instance();
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @KvCluster
 class ConsulDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("consul.seed", 1);
-    private static final int SEEDS = Integer.getInteger("consul.seeds", 3);
+    private static final int SEEDS = Integer.getInteger("consul.seeds", 5);
     private static final int REQUESTS = 300;
 
     /** The first example of each kind of mismatch. */
@@ -89,7 +89,14 @@ class ConsulDifferentialTest {
             Stream<Mismatch> mismatches = expected.path("status").equals(actual.path("status"))
                     ? compare(line, "", expected, actual)
                     : Stream.of(new Mismatch(line, "/status", statusLine(expected), statusLine(actual)));
+            JsonNode before = lastBodies.put(request, actual.path("body"));
+            boolean mustRise = before != null
+                    && !before.equals(actual.path("body"))
+                    && actual.has("index")
+                    && !request.path().contains("<session");
+            // Consul's own index can miss a change, such as the deletion of a shorter prefix.
             List<Mismatch> unintended = mismatches
+                    .filter(found -> !mustRise || !found.where().equals("/index"))
                     .filter(found -> IntendedDifference.ALL.stream().noneMatch(intended -> intended.explains(found)))
                     .toList();
             String context = "seed " + seed + ", request " + step + ": " + request;
@@ -107,11 +114,6 @@ class ConsulDifferentialTest {
                             != statusLine(actual).startsWith("200")) {
                 return; // The two now have different data, so further mismatches would say nothing.
             }
-            JsonNode before = lastBodies.put(request, actual.path("body"));
-            boolean mustRise = before != null
-                    && !before.equals(actual.path("body"))
-                    && actual.has("index")
-                    && !request.path().contains("<session");
             if (mustRise && !actual.path("index").asText().equals("higher")) {
                 findings.putIfAbsent(line, context + "\n    the result changed, but its index did not rise");
             }

@@ -69,6 +69,12 @@ record IntendedDifference(String reason, String request, String where, String co
                     "same|lower",
                     "higher"),
             new IntendedDifference(
+                    "A list of services with a condition can depend on anything in the catalog.",
+                    "GET catalog/services\\?.*(node-meta|filter)=.*",
+                    "/index",
+                    "same|lower",
+                    "higher"),
+            new IntendedDifference(
                     "Each server chooses the IDs of nodes.", "GET .*", ".*/ID", "[0-9a-f-]{36}", "[0-9a-f-]{36}"),
             new IntendedDifference(
                     "A content hash is opaque.",
