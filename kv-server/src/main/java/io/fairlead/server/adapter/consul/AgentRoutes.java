@@ -22,6 +22,7 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
  * host that makes it, whichever member it reaches.
  */
 final class AgentRoutes {
+    private static final Set<String> UPDATE_FIELDS = UnsupportedInput.normalized("Status Output");
+
     private final Replica replica;
     private final Registry registry;
     private final CatalogWriter writer;
@@ -210,6 +213,7 @@ final class AgentRoutes {
     }
 
     private CompletionStage<WebResponse> updateCheck(WebRequest request, JsonBody body) {
+        UnsupportedInput.refuseOthers(body, UPDATE_FIELDS);
         String status = body.get("Status").text();
         if (!status.matches("passing|warning|critical")) {
             throw new WebException(400, "Invalid check status: '" + status + "'");

@@ -209,7 +209,16 @@ final class CatalogChanges {
         boolean namesNode = old.extras().containsKey(ConsulAttributes.NODE);
         boolean isHere = scope.node().isNamed(old.nodeName())
                 || (!namesNode && old.host().equals(service.address().isEmpty() ? scope.address() : service.address()));
-        return hasSameName ? isHere || (scope.isAgent() && !namesNode) : isHere && NodeScope.isOfConsul(old);
+        // A host that registers itself says nothing about an instance at another address.
+        boolean wasLocalClient = old.host().equals("127.0.0.1")
+                && catalog().members().stream()
+                        .anyMatch(member -> member.isNamed(scope.node().name()));
+        boolean isOtherHost = scope.linksInstances()
+                && !wasLocalClient
+                && (service.address().isEmpty() || service.address().equals(scope.address()));
+        return hasSameName
+                ? isHere || (scope.isAgent() && !namesNode && !isOtherHost)
+                : isHere && NodeScope.isOfConsul(old);
     }
 
     /** The plain ID while it is free, so that other protocols see the ID that the client gave. */

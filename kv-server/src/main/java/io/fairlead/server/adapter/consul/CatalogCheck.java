@@ -10,6 +10,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * A check that a client writes into the catalog. As in Consul, its status is what the client says, and its definition is
@@ -21,7 +22,13 @@ import java.util.Locale;
 record CatalogCheck(String serviceId, Check check, String description) {
     private static final List<String> TARGETS = List.of("HTTP", "TCP", "GRPC");
 
+    /** Clients send back what they have read, including the fields that are derived. */
+    private static final Set<String> FIELDS = UnsupportedInput.normalized(
+            "Node CheckID Name Status Notes Output ServiceID Type Definition ServiceName ServiceTags Interval Timeout"
+                    + " CreateIndex ModifyIndex");
+
     static CatalogCheck parse(JsonBody body) {
+        UnsupportedInput.refuseOthers(body, FIELDS);
         String id = body.get("CheckID").textOr(body.get("Name").text());
         if (id.isEmpty()) {
             throw new WebException(500, "failed inserting check: it has neither a CheckID nor a Name");

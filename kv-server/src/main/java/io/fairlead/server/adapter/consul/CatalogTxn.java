@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 final class CatalogTxn {
     private static final List<String> TYPES = List.of("Node", "Service", "Check");
     private static final Set<String> VERBS = Set.of("get", "set", "cas", "delete", "delete-cas");
+    private static final Set<String> NODE_FIELDS =
+            UnsupportedInput.normalized("ID Node Address Datacenter TaggedAddresses Meta CreateIndex ModifyIndex");
 
     private final CatalogWriter writer;
     private final ConsulCatalogJson format;
@@ -228,6 +230,7 @@ final class CatalogTxn {
                         return node == null ? null : format.node(node);
                     },
                     () -> {
+                        UnsupportedInput.refuseOthers(operation.item, NODE_FIELDS);
                         NodeDefinition wanted = NodeDefinition.parse(operation.item, "Meta");
                         changes.putNode(wanted.address().isEmpty() ? wanted.withAddress(name) : wanted);
                     },

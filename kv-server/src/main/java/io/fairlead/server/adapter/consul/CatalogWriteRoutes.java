@@ -9,6 +9,7 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /** Serves {@code /catalog/register} and {@code /catalog/deregister}, with which a client describes any node. */
 final class CatalogWriteRoutes {
     static final String REMOVAL_REASON = "removed from the catalog";
+
+    private static final String COMMON_FIELDS = "Node Address Datacenter Token WriteRequest ";
+    private static final Set<String> REGISTRATION_FIELDS = UnsupportedInput.normalized(
+            COMMON_FIELDS + "ID TaggedAddresses NodeMeta SkipNodeUpdate Service Check Checks");
+    private static final Set<String> REMOVAL_FIELDS = UnsupportedInput.normalized(COMMON_FIELDS + "ServiceID CheckID");
 
     private final CatalogWriter writer;
     private final SessionInvalidator sessions;
@@ -32,6 +38,7 @@ final class CatalogWriteRoutes {
     }
 
     private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
+        UnsupportedInput.refuseOthers(body, REGISTRATION_FIELDS);
         NodeDefinition node = NodeDefinition.parse(body, "NodeMeta");
         boolean skipsNode = body.get("SkipNodeUpdate").asBoolean();
         if (node.address().isEmpty() && !skipsNode) {
@@ -124,6 +131,8 @@ final class CatalogWriteRoutes {
     }
 
     private CompletionStage<WebResponse> deregister(WebRequest request, JsonBody body) {
+        // With a misspelled ServiceID, the request would remove the whole node.
+        UnsupportedInput.refuseOthers(body, REMOVAL_FIELDS);
         String node = NodeDefinition.nameIn(body);
         String serviceId = body.get("ServiceID").text();
         String checkId = body.get("CheckID").text();

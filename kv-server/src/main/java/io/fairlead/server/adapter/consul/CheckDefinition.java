@@ -15,7 +15,7 @@ final class CheckDefinition {
     private static final long MIN_DEREGISTER_MILLIS = 60_000;
     private static final List<String> STATUSES = List.of("", "passing", "warning", "critical");
     private static final Set<String> FIELDS = UnsupportedInput.normalized(
-            "ID CheckID Name Notes ServiceID Status Token Namespace Partition TTL Interval Timeout HTTP Method Header Body"
+            "ID CheckID Name Notes ServiceID Status Token TTL Interval Timeout HTTP Method Header Body"
                     + " DisableRedirects TCP TCPUseTLS GRPC GRPCUseTLS TLSServerName TLSSkipVerify SuccessBeforePassing"
                     + " FailuresBeforeWarning FailuresBeforeCritical DeregisterCriticalServiceAfter Shell");
 

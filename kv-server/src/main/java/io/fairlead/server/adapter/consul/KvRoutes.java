@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +36,8 @@ final class KvRoutes {
 
     private static final String NO_SESSION = "invalid session";
     private static final int MAX_QUOTED_VERB = 100;
+    private static final Set<String> OPERATION_FIELDS =
+            UnsupportedInput.normalized("Verb Key Value Flags Index Session");
 
     private final KvTxnExecutor keys;
     private final KvLayout names;
@@ -277,6 +280,7 @@ final class KvRoutes {
                 }
                 throw new WebException(400, "each operation of a transaction must have KV, Node, Service or Check");
             }
+            UnsupportedInput.refuseOthers(one.get("KV"), OPERATION_FIELDS);
             KvOperation operation = parseOperation(one.get("KV").get("Verb").text(), one.get("KV"));
             if (operation.key().isEmpty() && !operation.isTreeOperation()) {
                 invalid.add(new KvTxnResult.Failure(operations.size(), "Must provide key"));

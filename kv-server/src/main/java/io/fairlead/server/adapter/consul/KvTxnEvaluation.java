@@ -97,6 +97,9 @@ final class KvTxnEvaluation {
         }
         KeyState key = state(operation.key());
         String name = "key \"" + operation.key() + "\"";
+        if (operation.verb().endsWith("lock") && operation.session().isEmpty()) {
+            return "missing session";
+        }
         switch (operation.verb()) {
             case "set" -> write(key, operation);
             case "cas" -> {

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.consul;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.RegistryLimits;
@@ -28,9 +29,14 @@ record ServiceDefinition(
         Map<String, String> metadata,
         Map<String, String> extras) {
     private static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "[::]");
-    private static final Set<String> AGENT_FIELDS = UnsupportedInput.normalized(
-            "ID Name Service Tags Address TaggedAddresses Meta Port Weights EnableTagOverride Check Checks Token"
-                    + " Namespace Partition");
+    private static final int MAX_WEIGHT = 65_535;
+    private static final String FIELDS =
+            "ID Name Service Tags Address TaggedAddresses Meta Port Weights EnableTagOverride ";
+    private static final Set<String> AGENT_FIELDS = UnsupportedInput.normalized(FIELDS + "Check Checks Token");
+    private static final Set<String> CATALOG_FIELDS =
+            UnsupportedInput.normalized(FIELDS + "Kind Proxy Connect Datacenter ContentHash CreateIndex ModifyIndex");
+    private static final Set<String> WEIGHT_FIELDS = UnsupportedInput.normalized("Passing Warning");
+    private static final Set<String> ADDRESS_FIELDS = UnsupportedInput.normalized("Address Port");
 
     /** Parses the body of an agent's registration, apart from its checks. */
     static ServiceDefinition ofAgent(JsonBody body) {
@@ -47,6 +53,7 @@ record ServiceDefinition(
 
     /** Parses the service of a catalog request. Consul reports these errors with status 500. */
     static ServiceDefinition ofCatalog(JsonBody body) {
+        UnsupportedInput.refuseOthers(body, CATALOG_FIELDS);
         String name = body.get("Service").textOr(body.get("Name").text());
         if (name.isEmpty()) {
             throw new WebException(500, "Must provide service name with ID");
@@ -64,14 +71,22 @@ record ServiceDefinition(
 
     private static ServiceDefinition parse(JsonBody body, String name, Map<String, String> extras) {
         extras.put(ConsulAttributes.TAGS, ConsulMetadata.toJson(body.get("Tags").asStrings()));
-        if (!body.get("TaggedAddresses").asObject().isEmpty()) {
-            extras.put(
-                    ConsulMetadata.ADDRESSES,
-                    ConsulMetadata.toJson(body.get("TaggedAddresses").asObject()));
+        ObjectNode addresses = Json.MAPPER.createObjectNode();
+        body.get("TaggedAddresses").asObject().properties().forEach(tagged -> {
+            JsonBody address = new JsonBody(tagged.getValue());
+            UnsupportedInput.refuseOthers(address, ADDRESS_FIELDS);
+            addresses
+                    .putObject(tagged.getKey())
+                    .put("Address", address.get("Address").text())
+                    .put("Port", address.get("Port").asInt(0));
+        });
+        if (!addresses.isEmpty()) {
+            extras.put(ConsulMetadata.ADDRESSES, ConsulMetadata.toJson(addresses));
         }
         if (body.get("EnableTagOverride").asBoolean()) {
             extras.put(ConsulMetadata.TAG_OVERRIDE, "true");
         }
+        UnsupportedInput.refuseOthers(body.get("Weights"), WEIGHT_FIELDS);
         int passing = body.get("Weights").get("Passing").asInt(0);
         int warning = body.get("Weights").get("Warning").asInt(0);
         // Go's client sends zeros if no weights are set.
@@ -83,6 +98,9 @@ record ServiceDefinition(
                             + (passing < 1
                                     ? "Passing must be greater than 0"
                                     : "Warning must be greater or equal than 0"));
+        }
+        if (Math.max(passing, warning) > MAX_WEIGHT) {
+            throw new WebException(400, "Invalid Weights: DNS Weight must be between 0 and " + MAX_WEIGHT);
         }
         extras.put(ConsulAttributes.WARNING_WEIGHT, Integer.toString(hasWeights ? warning : 1));
         return new ServiceDefinition(

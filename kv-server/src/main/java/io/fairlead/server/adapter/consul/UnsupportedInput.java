@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Lists the input that would change the result in Consul, and refuses it where it is not implemented. Other unknown
- * input is ignored as in Consul, because clients send the same options with every request. Empty values always pass.
+ * parameters are ignored as in Consul, because clients send the same options with every request. Empty values always pass.
  */
 final class UnsupportedInput {
     /** Query parameters, and the routes on which Consul reads them. */
@@ -93,10 +93,11 @@ final class UnsupportedInput {
 
     /** Refuses all fields of one object but the {@link #normalized} ones, where Consul rejects unknown fields too. */
     static void refuseOthers(JsonBody body, Set<String> implemented) {
-        for (Map.Entry<String, JsonNode> field : body.json().properties()) {
+        for (Map.Entry<String, JsonNode> field : body.asObject().properties()) {
             if (!implemented.contains(JsonBody.normalize(field.getKey()))
                     && !isUnset(field.getKey(), field.getValue())) {
-                throw refusal("field", field.getKey());
+                throw new WebException(
+                        400, "Request decode failed: unknown or unsupported field \"" + field.getKey() + "\"");
             }
         }
     }
@@ -107,7 +108,10 @@ final class UnsupportedInput {
     }
 
     private static boolean isUnset(String name, String value) {
-        return value.isEmpty() || (value.equals("default") && SCOPES.contains(JsonBody.normalize(name)));
+        return value.isEmpty()
+                || value.equals("0s")
+                || (value.equals("default") && SCOPES.contains(JsonBody.normalize(name)))
+                || (value.equals("_all") && name.equals("segment"));
     }
 
     /** Go clients send structures that contain only zero values. */

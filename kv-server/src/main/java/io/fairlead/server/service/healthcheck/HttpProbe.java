@@ -110,12 +110,14 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
             byte[] content = body.getBytes(UTF_8);
             FullHttpRequest message = new DefaultFullHttpRequest(
                     HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), target.path(), Unpooled.wrappedBuffer(content));
-            // One request for each connection, whatever the client's headers say about its length.
             message.headers()
                     .set("Host", target.authority())
                     .set("User-Agent", "Fairlead Health Check")
-                    .set("Accept", "text/plain, text/*, */*")
-                    .setAll(headers)
+                    .set("Accept", "text/plain, text/*, */*");
+            headers.names().forEach(message.headers()::remove);
+            // One request for each connection, whatever the client's headers say about its length.
+            message.headers()
+                    .add(headers)
                     .remove("Transfer-Encoding")
                     .remove("Content-Length")
                     .set("Connection", "close");

@@ -138,11 +138,8 @@ final class NetworkProbe implements InstanceProbe {
             return resolve(check.localHost()).thenCompose(client -> {
                 boolean isThisMachine =
                         client.stream().anyMatch(one -> one.isLoopbackAddress() && filter.isListed(one));
-                if (isThisMachine) {
-                    return resolve(
-                            target.host().isEmpty() || target.host().equals("0.0.0.0") ? "127.0.0.1" : target.host());
-                }
-                return resolve(instance.host())
+                String named = target.host().isEmpty() || target.host().equals("0.0.0.0") ? "127.0.0.1" : target.host();
+                return resolve(isThisMachine ? named : instance.host())
                         .thenApply(own -> Stream.concat(client.stream(), own.stream())
                                 .distinct()
                                 .toList());

@@ -69,13 +69,45 @@ class ConsulInputTest {
     }
 
     @Test
+    void a_misspelled_field_is_named_and_changes_nothing() {
+        String node = "'Node':'typo','Address':'192.0.2.1'";
+        assertThat(put("catalog/register", "{" + node + "}").status()).isEqualTo(200);
+
+        assertRefused(put("catalog/deregister", "{" + node + ",'ServiceName':'a'}"), 400, "\"ServiceName\"");
+        assertRefused(put("catalog/register", "{" + node + ",'Meta':{'a':'b'}}"), 400, "\"Meta\"");
+        assertRefused(put("catalog/register", "{" + node + ",'Service':{'Service':'a','Prot':1}}"), 400, "\"Prot\"");
+        assertRefused(put("catalog/register", "{" + node + ",'Check':{'Name':'a','TTL':'1s'}}"), 400, "\"TTL\"");
+        assertRefused(put("agent/service/register", "{'Name':'a','Weights':{'Pasing':3}}"), 400, "\"Pasing\"");
+        assertRefused(put("agent/check/update/a", "{'Status':'passing','Note':'a'}"), 400, "\"Note\"");
+        assertRefused(put("txn", "[{'KV':{'Verb':'set','Key':'a','Valu':'YQ=='}}]"), 400, "\"Valu\"");
+        assertThat(ok(consul.http().send("GET", "/v1/catalog/node/typo")).has("Node"))
+                .isTrue();
+    }
+
+    @Test
+    void a_lock_without_a_session_fails_with_consuls_message() {
+        assertRefused(put("txn", "[{'KV':{'Verb':'lock','Key':'a'}}]"), 409, "missing session");
+        assertRefused(put("txn", "[{'KV':{'Verb':'unlock','Key':'a'}}]"), 409, "missing session");
+    }
+
+    @Test
+    void tagged_addresses_are_returned_in_consuls_spelling() {
+        put("agent/service/register", "{'name':'tagged','tagged_addresses':{'wan':{'address':'192.0.2.9','port':3}}}");
+
+        assertThat(ok(consul.http().send("GET", "/v1/agent/service/tagged")).at("/TaggedAddresses/wan"))
+                .hasToString("{\"Address\":\"192.0.2.9\",\"Port\":3}");
+    }
+
+    @Test
     void what_clients_send_by_default_is_accepted() {
         String service =
-                "{'Name':'plain','TaggedAddresses':[],'Tags':null,'Kind':'','Namespace':'default','Meta':{'Kind':'x'},'Connect':{'Native':false},"
+                "{'Name':'plain','TaggedAddresses':[],'Tags':null,'Check':{'TTL':'0s'},'Kind':'','Namespace':'default','Meta':{'Kind':'x'},'Connect':{'Native':false},"
                         + "'Proxy':{'MeshGateway':{},'Expose':{},'Upstreams':null}}";
 
         assertThat(put("agent/service/register?ns=&partition=default", service).status())
                 .isEqualTo(200);
+        assertThat(ok(consul.http().send("GET", "/v1/agent/members?segment=_all")))
+                .hasSize(1);
         assertThat(consul.get("absent?filter=x&near=_agent&token=").status()).isEqualTo(404);
     }
 

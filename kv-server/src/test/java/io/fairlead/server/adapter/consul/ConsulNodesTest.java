@@ -90,6 +90,8 @@ class ConsulNodesTest {
         register(NO_HOST, "{'Name':'old','Address':'10.2.0.1','Check':{'TTL':'10m'}}");
         change("10.2.0.7", "agent/check/pass/service:old", "");
 
+        register("10.2.0.2", "{'Name':'old','Check':{'TTL':'10m'}}");
+        assertThat(passing("old")).containsExactly("10.2.0.1");
         register("10.2.0.1", "{'Name':'old','Check':{'TTL':'10m'}}");
 
         assertThat(passing("old")).containsExactly("10.2.0.1");

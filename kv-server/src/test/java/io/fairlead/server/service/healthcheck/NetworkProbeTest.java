@@ -54,7 +54,7 @@ class NetworkProbeTest {
                             " ",
                             exchange.getRequestMethod(),
                             headers.getFirst("Host"),
-                            headers.getFirst("Authorization"),
+                            String.join("+", headers.getOrDefault("Authorization", List.of("null"))),
                             new String(exchange.getRequestBody().readAllBytes(), UTF_8))
                     .strip());
             String location = exchange.getRequestURI().getRawQuery();
@@ -87,13 +87,13 @@ class NetworkProbeTest {
     void the_request_has_the_method_headers_and_body_and_goes_to_a_host_with_an_underscore() {
         ProbeResult result = run(http("/200")
                 .method("POST")
-                .headers(Map.of("authorization", List.of("secret")))
+                .headers(Map.of("authorization", List.of("one", "two")))
                 .body("ping"));
 
         assertThat(result)
                 .isEqualTo(new ProbeResult(
                         CheckStatus.PASSING, "HTTP POST http://my_web.test:" + port + "/200: 200 OK", " Output: hi"));
-        assertThat(requests).containsExactly("POST my_web.test:" + port + " secret ping");
+        assertThat(requests).containsExactly("POST my_web.test:" + port + " one+two ping");
     }
 
     @Test
