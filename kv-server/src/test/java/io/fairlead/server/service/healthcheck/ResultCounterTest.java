@@ -6,6 +6,7 @@ import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.CheckStatus;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,7 +26,10 @@ class ResultCounterTest {
         Check check = Check.of("a", "", "", SPEC, CheckStatus.PASSING);
         StringBuilder statuses = new StringBuilder();
         for (int i = 0; i < results.length(); i++) {
-            CheckStatus decided = counter.count(check, CheckStatus.values()["pwc".indexOf(results.charAt(i))]);
+            CheckStatus decided = counter.count(
+                    check,
+                    List.of(CheckStatus.PASSING, CheckStatus.WARNING, CheckStatus.CRITICAL)
+                            .get("pwc".indexOf(results.charAt(i))));
             check = decided == null ? check : check.withResult(decided, "probed");
             statuses.append(check.status().text().charAt(0));
         }
