@@ -2,6 +2,8 @@ package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
+import io.fairlead.server.common.option.Option;
+import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.replica.Protocol;
 import java.util.List;
@@ -11,6 +13,16 @@ public final class SpringConfigModule implements AdapterModule {
     @Override
     public List<LimitGroup> limits() {
         return List.of(SpringLimits.GROUP);
+    }
+
+    @Override
+    public List<Option> options() {
+        return SecretOptions.ALL;
+    }
+
+    @Override
+    public void validate(OptionValues values, List<String> problems) {
+        SecretOptions.validate(values, problems);
     }
 
     @Override
