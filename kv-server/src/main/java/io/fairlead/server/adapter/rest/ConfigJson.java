@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.Document;
+import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
@@ -58,6 +59,14 @@ final class ConfigJson {
                 .put("comment", version.author().comment());
         if (version.hasContent()) {
             json.put("md5", version.md5());
+        }
+        for (String field : List.of(DocumentDetails.DESCRIPTION, DocumentDetails.APPLICATION)) {
+            if (!version.details().get(field).isEmpty()) {
+                json.put(field, version.details().get(field));
+            }
+        }
+        if (!version.details().tags().isEmpty()) {
+            json.set(DocumentDetails.TAGS, array(version.details().tags()));
         }
         GrayRule rule = version.rule();
         if (rule != null) {

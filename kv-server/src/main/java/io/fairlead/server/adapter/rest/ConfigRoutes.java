@@ -80,7 +80,7 @@ public final class ConfigRoutes {
     private CompletionStage<WebResponse> publish(ConfigRequest configRequest) {
         return configRequest
                 .draft(center)
-                .thenCompose(draft -> center.publish(configRequest.edit(), draft)
+                .thenCompose(draft -> center.publish(configRequest.publication(), draft)
                         .thenApply(changed -> changeResponse(changed, draft)));
     }
 

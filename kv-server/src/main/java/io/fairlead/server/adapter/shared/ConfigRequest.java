@@ -7,12 +7,14 @@ import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigClient;
 import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
+import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.EditRequest;
 import io.fairlead.server.service.configcenter.GrayRule;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,18 @@ public record ConfigRequest(WebRequest request) {
 
     public EditRequest edit() {
         return new EditRequest(request.caller(), documentId(), query("comment").orElse(""), knownVersion("if-match"));
+    }
+
+    /** Like {@link #edit}, with the details that the request names. An empty value removes one. */
+    public EditRequest publication() {
+        Map<String, String> details = new HashMap<>();
+        for (String field : List.of(DocumentDetails.DESCRIPTION, DocumentDetails.TAGS, DocumentDetails.APPLICATION)) {
+            String value = request.query().get(field);
+            if (value != null) {
+                details.put(field, field.equals(DocumentDetails.TAGS) ? String.join(",", queryValues(field)) : value);
+            }
+        }
+        return edit().withDetails(details);
     }
 
     /** The version that the client already has, from {@code ?known=7} or else the ETag in the given header. */

@@ -123,6 +123,7 @@ public final class ConfigCenter {
                     return applyEdit(
                             edit,
                             base -> base.withDefaultComment("rolled back to version " + number)
+                                    .withDetailsIfDeleted(old)
                                     .publish(old.type(), old.content()));
                 });
     }

@@ -28,11 +28,18 @@ public final class ConfigException extends RuntimeException {
         this.reason = reason;
     }
 
-    static ConfigException invalid(String message) {
+    /** Reports an invalid request. */
+    public static ConfigException invalid(String message) {
         return new ConfigException(Reason.INVALID, message);
     }
 
-    static ConfigException notFound(String message) {
+    /** Reports that something has changed since the client looked at it. */
+    public static ConfigException conflict(String message) {
+        return new ConfigException(Reason.CONFLICT, message);
+    }
+
+    /** Reports that something does not exist. */
+    public static ConfigException notFound(String message) {
         return new ConfigException(Reason.NOT_FOUND, message);
     }
 

@@ -17,6 +17,8 @@ public final class ConfigLimits {
             GROUP.number("config_name_characters", "Length of a namespace, group or document name", 256, "characters");
     public static final Limit COMMENT = GROUP.number(
             "config_comment_characters", "Length of the comment of a change or release", 16_384, "characters");
+    public static final Limit DETAIL = GROUP.number(
+            "config_detail_characters", "Length of the description or of all tags of a document", 4_096, "characters");
     static final Limit VERSIONS = GROUP.number(
             "config_versions",
             "Number of versions kept of a document",

@@ -172,7 +172,8 @@ final class DocumentStore {
                     document,
                     storeState(id, document, found, store.restoredRevision()),
                     author,
-                    edit.expectedVersion());
+                    edit.expectedVersion(),
+                    edit.details());
         });
     }
 

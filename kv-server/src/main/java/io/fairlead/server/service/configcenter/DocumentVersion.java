@@ -1,7 +1,9 @@
 package io.fairlead.server.service.configcenter;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param md5 the hexadecimal digest of the content in UTF-8
  * @param content the text; empty if the action has none
  * @param rule the rule of a gray release; otherwise null
+ * @param details the description and tags of a published version. Releases that do not know the field skip it
  */
 public record DocumentVersion(
         long number,
@@ -29,7 +32,8 @@ public record DocumentVersion(
         ContentType type,
         String md5,
         String content,
-        @Nullable GrayRule rule) {
+        @Nullable GrayRule rule,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) DocumentDetails details) {
     private static final Pattern DIGEST = Pattern.compile("\\p{Alnum}{0,64}");
 
     /** The kind of change. */
@@ -53,6 +57,29 @@ public record DocumentVersion(
         if (number <= 0 || !DIGEST.matcher(md5).matches()) {
             throw new IllegalArgumentException("invalid version number or digest");
         }
+        details = requireNonNullElse(details, DocumentDetails.NONE);
+    }
+
+    /** A version without details. */
+    public DocumentVersion(
+            long number,
+            Action action,
+            long time,
+            Author author,
+            ContentType type,
+            String md5,
+            String content,
+            @Nullable GrayRule rule) {
+        this(number, action, time, author, type, md5, content, rule, DocumentDetails.NONE);
+    }
+
+    /** {@return the type as its publisher stated it, which may be one that only Nacos knows, such as xml} */
+    public String declaredType() {
+        return details.fields().getOrDefault(DocumentDetails.DECLARED_TYPE, type.label());
+    }
+
+    DocumentVersion withDetails(DocumentDetails newDetails) {
+        return new DocumentVersion(number, action, time, author, type, md5, content, rule, newDetails);
     }
 
     /** {@return an estimate of the heap that this version uses} */
@@ -61,7 +88,7 @@ public record DocumentVersion(
                 + author.user().length()
                 + author.address().length()
                 + author.comment().length();
-        return 320 + 2 * characters + (rule == null ? 0 : rule.heapBytes());
+        return 320 + 2 * characters + details.heapBytes() + (rule == null ? 0 : rule.heapBytes());
     }
 
     static DocumentVersion of(
@@ -81,7 +108,7 @@ public record DocumentVersion(
 
     /** {@return a copy without content, for listings} */
     DocumentVersion withoutContent() {
-        return new DocumentVersion(number, action, time, author, type, md5, "", rule);
+        return new DocumentVersion(number, action, time, author, type, md5, "", rule, details);
     }
 
     static String md5(String content) {

@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import io.fairlead.server.service.configcenter.DocumentVersion.Action;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param storeState the state of the document and its history in the store
  * @param author the author of the edit
  * @param expectedVersion the version that the author expects to replace, see {@link EditRequest}
+ * @param detailChanges the details that a publication changes
  */
 record EditContext(
         DocumentId id,
         @Nullable Document document,
         StoreState storeState,
         Author author,
-        OptionalLong expectedVersion) {
+        OptionalLong expectedVersion,
+        Map<String, String> detailChanges) {
     /**
      * The state of a document's keys in the store.
      *
@@ -36,15 +39,19 @@ record EditContext(
             long highestVersion,
             Author author,
             OptionalLong expectedVersion) {
-        this(id, document, new StoreState(0, highestVersion, List.of()), author, expectedVersion);
+        this(id, document, new StoreState(0, highestVersion, List.of()), author, expectedVersion, Map.of());
     }
 
     ConfigChange publish(ContentType type, String content) {
         checkExpectedVersion(document == null ? 0 : document.current().number());
-        if (document != null && document.current().contentEquals(type, content)) {
+        DocumentDetails details = detailsFor(type);
+        if (document != null
+                && document.current().contentEquals(type, content)
+                && document.current().details().equals(details)) {
             return changeTo(document.current(), document);
         }
-        DocumentVersion version = nextVersion(Action.PUBLISHED, type, content, null);
+        DocumentVersion version =
+                nextVersion(Action.PUBLISHED, type, content, null).withDetails(details);
         return changeTo(version, new Document(version, document == null ? null : document.gray()));
     }
 
@@ -64,7 +71,8 @@ record EditContext(
         DocumentVersion gray = requireGray();
         checkExpectedVersion(gray.number());
         DocumentVersion version = withDefaultComment("promoted version " + gray.number())
-                .nextVersion(Action.PUBLISHED, gray.type(), gray.content(), null);
+                .nextVersion(Action.PUBLISHED, gray.type(), gray.content(), null)
+                .withDetails(detailsFor(gray.type()));
         return changeTo(version, new Document(version, null));
     }
 
@@ -86,7 +94,24 @@ record EditContext(
 
     /** Returns a copy that uses the given comment if the author supplied none. */
     EditContext withDefaultComment(String comment) {
-        return new EditContext(id, document, storeState, author.withDefaultComment(comment), expectedVersion);
+        return new EditContext(
+                id, document, storeState, author.withDefaultComment(comment), expectedVersion, detailChanges);
+    }
+
+    /** Returns a copy that gives a deleted document the details of an earlier version. A published one keeps its own. */
+    EditContext withDetailsIfDeleted(DocumentVersion earlier) {
+        Map<String, String> changes =
+                document == null ? earlier.details().with(detailChanges).fields() : detailChanges;
+        return new EditContext(id, document, storeState, author, expectedVersion, changes);
+    }
+
+    private DocumentDetails detailsFor(ContentType type) {
+        DocumentDetails kept =
+                document == null ? DocumentDetails.NONE : document.current().details();
+        if (document != null && document.current().type() != type) {
+            kept = kept.with(Map.of(DocumentDetails.DECLARED_TYPE, ""));
+        }
+        return kept.with(detailChanges);
     }
 
     private void checkExpectedVersion(long actualVersion) {

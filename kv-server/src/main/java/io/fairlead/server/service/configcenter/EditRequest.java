@@ -1,6 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
 import io.fairlead.server.replica.Caller;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -11,5 +12,22 @@ import java.util.OptionalLong;
  * @param comment the reason, stored in the history
  * @param expectedVersion the expected version of the document or gray release that is replaced, or 0 if none should exist. On a
  *     mismatch nothing is changed. Empty to accept any version
+ * @param details the fields of {@link DocumentDetails} that a publication changes; an empty value removes its field
  */
-public record EditRequest(Caller caller, DocumentId id, String comment, OptionalLong expectedVersion) {}
+public record EditRequest(
+        Caller caller, DocumentId id, String comment, OptionalLong expectedVersion, Map<String, String> details) {
+    /** Checks the length of the details. */
+    public EditRequest {
+        details.values().forEach(value -> ConfigLimits.DETAIL.check(value.length()));
+    }
+
+    /** A request that keeps the details of the document. */
+    public EditRequest(Caller caller, DocumentId id, String comment, OptionalLong expectedVersion) {
+        this(caller, id, comment, expectedVersion, Map.of());
+    }
+
+    /** {@return a copy that changes these details} */
+    public EditRequest withDetails(Map<String, String> changes) {
+        return new EditRequest(caller, id, comment, expectedVersion, changes);
+    }
+}
