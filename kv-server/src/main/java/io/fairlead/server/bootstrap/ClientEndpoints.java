@@ -1,5 +1,7 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.server.adapter.spi.AdapterContext;
+import io.fairlead.server.adapter.shared.TrustedProxiesOption;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
@@ -117,6 +119,7 @@ public record ClientEndpoints(
                 config,
                 tls.clients(),
                 BrowserPolicy.of(config, () -> consensus.store().accounts().isEnabled()),
+ TrustedProxiesOption.read(AdapterContext.optionsOf(config)),
                 grpc,
                 routing.clientPortRouter(),
                 opsEndpoints,

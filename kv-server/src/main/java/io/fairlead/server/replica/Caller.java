@@ -113,6 +113,12 @@ public interface Caller {
     /** {@return the client address, for logs; empty for internal calls} */
     String address();
 
+    /** {@return whether {@link #address} is that of a trusted proxy that has not named its client} */
+    @Internal
+    default boolean isProxy() {
+        return false;
+    }
+
     /** {@return whether the request was cancelled or has timed out} Work that has not started can then be skipped. */
     boolean hasGivenUp();
 

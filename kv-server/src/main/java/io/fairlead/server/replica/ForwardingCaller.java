@@ -84,6 +84,11 @@ public abstract class ForwardingCaller implements Caller {
     }
 
     @Override
+    public boolean isProxy() {
+        return delegate.isProxy();
+    }
+
+    @Override
     public boolean hasGivenUp() {
         return delegate.hasGivenUp();
     }

@@ -42,6 +42,9 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
     private String token = "";
     private String method = "";
     private String traceParent = "";
+    /** Null unless the connection comes from a trusted proxy, so that other calls do not format an address. */
+    private TrustedProxies.@Nullable Origin origin;
+
     /** Bytes received but not yet returned to the client's flow-control window. */
     private int withheldBytes;
 
@@ -75,6 +78,9 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
         isStreaming = rpc instanceof Rpc.StreamingRpc<?>;
         if (rpc.tracer().isOn()) {
             traceParent = GrpcHeaders.traceParent(headers);
+        }
+        if (TrustedProxies.isTrusted(connection.context().channel())) {
+            origin = TrustedProxies.originOf(connection.context().channel(), address(), headers::getAll);
         }
         RpcError refusal = validateHeaders(headers);
         if (refusal != null) {
@@ -338,7 +344,15 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
     // ---------------------------------------------------------------------------------------------------- Caller
 
     @Override
+    public boolean isProxy() {
+        return origin != null && origin.isProxy();
+    }
+
+    @Override
     public String address() {
+        if (origin != null) {
+            return origin.address();
+        }
         String address = String.valueOf(connection.context().channel().remoteAddress());
         return address.substring(address.indexOf('/') + 1); // Java writes a host before the slash, if it knows one.
     }

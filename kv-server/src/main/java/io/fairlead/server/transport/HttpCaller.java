@@ -17,7 +17,7 @@ final class HttpCaller implements Caller {
     private final String call;
     private final @Nullable Protocol protocol;
     private final String path;
-    private final String address;
+    private final TrustedProxies.Origin origin;
     private final String commonName;
     private final String traceParent;
     private final UnreadResponses.Client unread;
@@ -41,7 +41,7 @@ final class HttpCaller implements Caller {
         this.call = call;
         this.protocol = protocol;
         this.path = String.valueOf(request.path());
-        this.address = String.valueOf(request.remoteAddress());
+        this.origin = TrustedProxies.originOf(request);
         String parent = request.getHeader("traceparent");
         this.traceParent = parent == null ? "" : parent;
         this.commonName =
@@ -186,7 +186,12 @@ final class HttpCaller implements Caller {
 
     @Override
     public String address() {
-        return address;
+        return origin.address();
+    }
+
+    @Override
+    public boolean isProxy() {
+        return origin.isProxy();
     }
 
     @Override

@@ -50,6 +50,7 @@ final class PortListener implements Deployable {
     private final List<HostPortUrl> addresses;
     private final ClientRules rules;
     private final Optional<ClientTls> tls;
+    private final TrustedProxies proxies;
     private final GrpcDispatcher grpc;
     private final Handler<HttpServerRequest> http;
     private final List<DedicatedPorts> dedicatedPorts;
@@ -60,12 +61,14 @@ final class PortListener implements Deployable {
             List<HostPortUrl> addresses,
             ClientRules rules,
             Optional<ClientTls> tls,
+            TrustedProxies proxies,
             GrpcDispatcher grpc,
             Handler<HttpServerRequest> http,
             List<DedicatedPorts> dedicatedPorts) {
         this.addresses = addresses;
         this.rules = rules;
         this.tls = tls;
+        this.proxies = proxies;
         this.grpc = grpc;
         this.http = http;
         this.dedicatedPorts = dedicatedPorts;
@@ -147,6 +150,7 @@ final class PortListener implements Deployable {
     private void initConnection(HttpConnection connection) {
         connection.exceptionHandler(PortListener::onClientError);
         if (connection instanceof ConnectionBase base) {
+            proxies.initConnection(base.channel());
             tls.ifPresent(own -> own.initConnection(base.channel()));
             // A connection that is reset during its first headers is reported when it is already closed.
             if (base.channel().isOpen()) {

@@ -63,6 +63,7 @@ public final class TransportServer implements AutoCloseable {
             ServerConfig config,
             Optional<TlsPort> tls,
             BrowserPolicy browsers,
+            TrustedProxies proxies,
             GrpcDispatcher grpcDispatcher,
             Handler<HttpServerRequest> httpHandler,
             Handler<HttpServerRequest> metrics,
@@ -75,6 +76,7 @@ public final class TransportServer implements AutoCloseable {
                 config.clients(),
                 clients,
                 browsers,
+                proxies,
                 grpcDispatcher,
                 httpHandler,
                 new DedicatedPorts(config.listenMetrics(), metrics),
@@ -90,6 +92,7 @@ public final class TransportServer implements AutoCloseable {
                 ClientRules.DEFAULTS,
                 Optional.empty(),
                 BrowserPolicy.OPEN,
+ TrustedProxies.NONE,
                 grpcDispatcher,
                 httpHandler,
                 new DedicatedPorts(List.of(), httpHandler));
@@ -101,6 +104,7 @@ public final class TransportServer implements AutoCloseable {
             ClientRules rules,
             Optional<ClientTls> tls,
             BrowserPolicy browsers,
+            TrustedProxies proxies,
             GrpcDispatcher grpcDispatcher,
             Handler<HttpServerRequest> httpHandler,
             DedicatedPorts metrics,
@@ -117,7 +121,7 @@ public final class TransportServer implements AutoCloseable {
             dedicatedPorts.add(new DedicatedPorts(ports.addresses(), browsers.protect(ports.handler())));
         }
         Future<String> opened = vertx.deployVerticle(
-                () -> server.add(new PortListener(addresses, rules, tls, grpcDispatcher, http, dedicatedPorts)),
+                () -> server.add(new PortListener(addresses, rules, tls, proxies, grpcDispatcher, http, dedicatedPorts)),
                 new DeploymentOptions().setInstances(loops));
         try {
             opened.toCompletionStage().toCompletableFuture().get(START_SECONDS, TimeUnit.SECONDS);

@@ -25,31 +25,16 @@ public final class ConsulModule implements AdapterModule {
             "",
             "Prefix under which the keys of the Consul KV API are stored. If not set, Consul"
                     + " clients and etcd clients use the same key names.");
-    private static final Option PROXIES = Option.of(
-            "consul-proxies",
-            ValueType.LIST,
-            "",
-            "CIDR ranges of the proxies, load balancers and NAT gateways between Consul clients and the members. An"
-                    + " agent call from there belongs to the host in X-Forwarded-For, or to no host without that header."
-                    + " Set the same ranges on all members.");
 
     @Override
     public List<Option> options() {
-        return List.of(PORT, KEY_PREFIX, PROXIES, Datacenter.OPTION);
+        return List.of(PORT, KEY_PREFIX, Datacenter.OPTION);
     }
 
     @Override
     public void validate(OptionValues values, List<String> problems) {
         values.number(PORT, 0, OptionValues.MAX_PORT, problems);
         Datacenter.validate(values, problems);
-        for (String network : values.list(PROXIES)) {
-            try {
-                var unused = CallingHosts.parseNetwork(network);
-            } catch (IllegalArgumentException e) {
-                problems.add(
-                        "--" + PROXIES.label() + " has '" + network + "', must be CIDR ranges such as 10.0.0.0/24");
-            }
-        }
     }
 
     @Override
@@ -72,7 +57,7 @@ public final class ConsulModule implements AdapterModule {
         ConsulRules rules = context.config().clients().consul();
         ConsulRouter routes = new ConsulRouter(context.routes(), Datacenter.name(context.options()));
         ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
-        consul.addTo(routes, context.options().list(PROXIES));
+        consul.addTo(routes);
         consul.startInvalidatingSessions();
         new AutopilotRoutes(context.replica(), context.peers()).addTo(routes);
         new SessionReaper(context.replica(), new KvLayout(rules.keyPrefix()), context.worker(), context.clock())

@@ -43,12 +43,12 @@ public final class ConsulRoutes {
 
     /** Adds the routes, for a datacenter with the default name. */
     public void addTo(WebRoutes table) {
-        addTo(new ConsulRouter(table, Datacenter.DEFAULT), List.of());
+        addTo(new ConsulRouter(table, Datacenter.DEFAULT));
     }
 
-    void addTo(ConsulRouter routes, List<String> proxies) {
+    void addTo(ConsulRouter routes) {
         BlockingQueries blockingQueries = new BlockingQueries(replica, worker);
-        CallingHosts hosts = new CallingHosts(registry, proxies);
+        CallingHosts hosts = new CallingHosts(registry);
         CatalogWriter catalog = new CatalogWriter(registry);
         CatalogQueries queries = new CatalogQueries(replica, registry, blockingQueries, hosts);
         ConsulCatalogJson format = new ConsulCatalogJson(routes.datacenter());

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.nacos;
 
+import io.netty.util.NetUtil;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.ConfigClient;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
@@ -10,23 +11,19 @@ import java.util.Set;
 /**
  * The identity of a Nacos client, as matched against beta and tag releases.
  *
- * @param claimedHost the address reported by the client or a proxy; empty if none
+ * @param claimedHost the address that the client reports, which counts only if a trusted proxy hides it; empty if none
  * @param tag empty for none
  */
 record NacosConfigClient(Caller caller, String claimedHost, String tag) {
     ConfigClient client() {
-        return ConfigClient.of(caller, "", tag.isEmpty() ? Set.of() : Set.of(tag));
+        Set<String> labels = tag.isEmpty() ? Set.of() : Set.of(tag);
+        boolean isClaimed = caller.isProxy()
+                && (NetUtil.isValidIpV4Address(claimedHost) || NetUtil.isValidIpV6Address(claimedHost));
+        return isClaimed ? new ConfigClient(claimedHost, claimedHost, labels) : ConfigClient.of(caller, "", labels);
     }
 
     Optional<DocumentVersion> selectVersion(DocumentSnapshot found) {
-        if (!found.isPublished()) {
-            return Optional.empty();
-        }
-        DocumentVersion version = found.forClient(client());
-        return Optional.of(
-                version.rule() != null || claimedHost.isEmpty()
-                        ? version
-                        : found.forClient(new ConfigClient(client().name(), claimedHost, Set.of())));
+        return found.isPublished() ? Optional.of(found.forClient(client())) : Optional.empty();
     }
 
     boolean hasTagOf(DocumentVersion version) {

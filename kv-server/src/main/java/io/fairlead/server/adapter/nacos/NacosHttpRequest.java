@@ -98,11 +98,8 @@ record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller) {
     }
 
     NacosConfigClient reader() {
-        String claimed = headers.find("X-Forwarded-For")
-                .or(() -> headers.find("X-Real-IP"))
-                .orElse("");
         return new NacosConfigClient(
-                caller, claimed.split(",", 2)[0].strip(), form.find("tag").orElseGet(() -> header("Vipserver-Tag")));
+                caller, "", form.find("tag").orElseGet(() -> header("Vipserver-Tag")));
     }
 
     long pageNumber() {

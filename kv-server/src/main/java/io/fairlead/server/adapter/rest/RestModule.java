@@ -1,5 +1,8 @@
 package io.fairlead.server.adapter.rest;
 
+import io.fairlead.server.adapter.shared.TrustedProxiesOption;
+import io.fairlead.server.common.option.OptionValues;
+import io.fairlead.server.common.option.Option;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.WebRoutes;
@@ -10,6 +13,16 @@ import java.util.List;
 
 /** The native HTTP API: registry, configuration, releases, cluster status, and its OpenAPI description. */
 public final class RestModule implements AdapterModule {
+    @Override
+    public List<Option> options() {
+        return List.of(TrustedProxiesOption.OPTION);
+    }
+
+    @Override
+    public void validate(OptionValues values, List<String> problems) {
+        TrustedProxiesOption.validate(values, problems);
+    }
+
     @Override
     public List<LimitGroup> limits() {
         return List.of(RestLimits.GROUP);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Nodes in the agent, catalog, health and transaction endpoints. The test acts as a proxy for several hosts. */
 @Tag("extended")
-@KvCluster(options = "--consul-proxies=127.0.0.1,10.9.0.0/16")
+@KvCluster(options = "--trusted-proxies=127.0.0.1,10.9.0.0/16")
 @Timeout(60)
 class ConsulNodesTest {
     private static final String NO_HOST = "unknown";

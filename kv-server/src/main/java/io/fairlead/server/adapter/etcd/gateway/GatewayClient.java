@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
+import io.fairlead.server.transport.TrustedProxies;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.transport.ClientCertificate;
 import io.fairlead.server.transport.ClientMemory;
@@ -46,7 +47,7 @@ abstract class GatewayClient implements Caller {
     GatewayClient(String call, HttpServerRequest request) {
         this.call = call;
         this.channel = ((ConnectionBase) request.connection()).channel();
-        this.address = String.valueOf(request.remoteAddress());
+        this.address = TrustedProxies.originOf(request).address();
         String parent = request.getHeader("traceparent");
         this.traceParent = parent == null ? "" : parent;
         this.token = tokenOf(request);

@@ -1,0 +1,117 @@
+package io.fairlead.server.transport;
+
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.netty.channel.Channel;
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.netty.util.AttributeKey;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one rule for a client's address: it is that of the connection, unless the connection comes from a trusted proxy
+ * that names the client. Immutable.
+ */
+public final class TrustedProxies {
+    /** Trusts no proxy. */
+    public static final TrustedProxies NONE = new TrustedProxies(List.of());
+
+    /** Set only on the connections of trusted proxies. */
+    private static final AttributeKey<TrustedProxies> KEY = AttributeKey.valueOf("fairlead.trustedProxies");
+
+    private final List<IpSubnetFilterRule> networks;
+
+    /**
+     * Where a request comes from.
+     *
+     * @param address {@code HOST:PORT}; the port is always that of the connection
+     * @param isProxy whether the host is a trusted proxy that has named no client
+     */
+    public record Origin(String address, boolean isProxy) {}
+
+    /**
+     * Trusts some addresses or CIDR ranges.
+     *
+     * @throws IllegalArgumentException if a text is neither
+     */
+    public TrustedProxies(List<String> networks) {
+        this.networks = networks.stream().map(TrustedProxies::parseNetwork).toList();
+    }
+
+    private static IpSubnetFilterRule parseNetwork(String text) {
+        String[] parts = text.split("/", 2);
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(parts[0]);
+        if (address == null) {
+            throw new IllegalArgumentException("not an IP address");
+        }
+        int prefix = parts.length == 1 ? 8 * address.getAddress().length : Integer.parseInt(parts[1]);
+        return new IpSubnetFilterRule(address, prefix, IpFilterRuleType.ACCEPT);
+    }
+
+    void initConnection(Channel channel) {
+        if (channel.remoteAddress() instanceof InetSocketAddress peer && contains(peer.getAddress())) {
+            channel.attr(KEY).set(this);
+        }
+    }
+
+    private boolean contains(InetAddress address) {
+        return networks.stream().anyMatch(network -> network.matches(new InetSocketAddress(address, 0)));
+    }
+
+    static boolean isTrusted(Channel channel) {
+        return channel.hasAttr(KEY);
+    }
+
+    /** Applies the rule to an HTTP request. */
+    public static Origin originOf(HttpServerRequest request) {
+        String peer = String.valueOf(request.remoteAddress());
+        return request.connection() instanceof ConnectionBase base
+                ? originOf(base.channel(), peer, request.headers()::getAll)
+                : new Origin(peer, false);
+    }
+
+    /**
+     * Applies the rule to a request.
+     *
+     * @param peer the connection's {@code HOST:PORT}
+     * @param headers returns the values of a header, whose name is in lower case
+     */
+    static Origin originOf(Channel channel, String peer, Function<String, List<? extends CharSequence>> headers) {
+        if (!isTrusted(channel)) {
+            return new Origin(peer, false);
+        }
+        InetAddress client = channel.attr(KEY).get().clientIn(headers);
+        return client == null
+                ? new Origin(peer, true)
+                : new Origin(client.getHostAddress() + peer.substring(peer.lastIndexOf(':')), false);
+    }
+
+    /** Each proxy appends the address that it saw, so all before the last one that is no proxy's may be forged. */
+    private @Nullable InetAddress clientIn(Function<String, List<? extends CharSequence>> headers) {
+        List<? extends CharSequence> forwarded = headers.apply("x-forwarded-for");
+        List<String> hops = (forwarded.isEmpty() ? headers.apply("x-real-ip") : forwarded)
+                .stream()
+                        .flatMap(value -> Stream.of(value.toString().split(",", -1)))
+                        .toList();
+        InetAddress client = null;
+        for (int i = hops.size() - 1; i >= 0; i--) {
+            client = parseHop(hops.get(i).strip());
+            if (client == null || !contains(client)) {
+                break;
+            }
+        }
+        return client;
+    }
+
+    /** Some load balancers add the client's port. */
+    private static @Nullable InetAddress parseHop(String hop) {
+        boolean hasPort = hop.contains("]:") || (hop.contains(":") && hop.indexOf(':') == hop.lastIndexOf(':'));
+        return NetUtil.createInetAddressFromIpAddressString(hasPort ? hop.substring(0, hop.lastIndexOf(':')) : hop);
+    }
+}
