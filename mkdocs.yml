@@ -88,6 +88,7 @@ nav:
       - Production checklist: deployment/checklist.md
       - Hardware and sizing: deployment/sizing.md
       - Ports: deployment/ports.md
+      - Proxies and load balancers: deployment/proxies.md
       - Supported platforms: deployment/platforms.md
       - Bootstrap a cluster: deployment/bootstrapping.md
       - Docker: deployment/docker.md

@@ -1,7 +1,5 @@
 package io.fairlead.server.bootstrap;
 
-import io.fairlead.server.adapter.spi.AdapterContext;
-import io.fairlead.server.adapter.shared.TrustedProxiesOption;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
@@ -10,6 +8,8 @@ import io.fairlead.server.adapter.etcd.EtcdServices;
 import io.fairlead.server.adapter.etcd.gateway.Gateway;
 import io.fairlead.server.adapter.grpc.HealthService;
 import io.fairlead.server.adapter.grpc.ReflectionService;
+import io.fairlead.server.adapter.shared.TrustedProxiesOption;
+import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.auth.PasswordHasher;
@@ -119,7 +119,7 @@ public record ClientEndpoints(
                 config,
                 tls.clients(),
                 BrowserPolicy.of(config, () -> consensus.store().accounts().isEnabled()),
- TrustedProxiesOption.read(AdapterContext.optionsOf(config)),
+                TrustedProxiesOption.read(AdapterContext.optionsOf(config)),
                 grpc,
                 routing.clientPortRouter(),
                 opsEndpoints,

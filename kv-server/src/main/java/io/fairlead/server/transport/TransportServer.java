@@ -92,7 +92,7 @@ public final class TransportServer implements AutoCloseable {
                 ClientRules.DEFAULTS,
                 Optional.empty(),
                 BrowserPolicy.OPEN,
- TrustedProxies.NONE,
+                TrustedProxies.NONE,
                 grpcDispatcher,
                 httpHandler,
                 new DedicatedPorts(List.of(), httpHandler));
@@ -121,7 +121,8 @@ public final class TransportServer implements AutoCloseable {
             dedicatedPorts.add(new DedicatedPorts(ports.addresses(), browsers.protect(ports.handler())));
         }
         Future<String> opened = vertx.deployVerticle(
-                () -> server.add(new PortListener(addresses, rules, tls, proxies, grpcDispatcher, http, dedicatedPorts)),
+                () -> server.add(
+                        new PortListener(addresses, rules, tls, proxies, grpcDispatcher, http, dedicatedPorts)),
                 new DeploymentOptions().setInstances(loops));
         try {
             opened.toCompletionStage().toCompletableFuture().get(START_SECONDS, TimeUnit.SECONDS);

@@ -4,17 +4,11 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.service.registry.Catalog;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.Registry;
-import io.netty.handler.ipfilter.IpFilterRuleType;
-import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which host an agent call comes from. This keeps the IDs of different hosts apart; it grants nothing.
@@ -45,7 +39,9 @@ final class CallingHosts {
     /** The calling host's address; empty if a proxy hides it. */
     Optional<String> addressOf(WebRequest request) {
         String address = hostOf(request.caller().address());
-        return request.caller().isProxy() ? Optional.empty() : Optional.of(LOCAL_HOST.contains(address) ? localHost() : address);
+        return request.caller().isProxy()
+                ? Optional.empty()
+                : Optional.of(LOCAL_HOST.contains(address) ? localHost() : address);
     }
 
     /**

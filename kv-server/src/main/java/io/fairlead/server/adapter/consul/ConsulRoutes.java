@@ -6,7 +6,6 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.consul.ConsulRules;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
-import java.util.List;
 
 /** Registers the routes of the Consul HTTP API under {@code /v1}. */
 public final class ConsulRoutes {

@@ -65,7 +65,7 @@ record ConfigRpcHandler(Replica replica, NacosConfigService documents, ConfigLis
 
     CompletionStage<NacosMessage> publish(NacosGrpcRequest request) {
         JsonNode additions = request.json().path("additionMap");
-        NacosConfigService.rejectEncrypted(additions.path("encryptedDataKey").asText(""));
+        NacosConfigService.rejectUnsupported(name -> additions.path(name).asText(""));
         NacosConfigService.Publication publication = new NacosConfigService.Publication(
                 request.json().path("content").asText(""),
                 additions.path("type").asText(""),

@@ -1,10 +1,10 @@
 package io.fairlead.server.adapter.nacos;
 
-import io.netty.util.NetUtil;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.ConfigClient;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
+import io.netty.util.NetUtil;
 import java.util.Optional;
 import java.util.Set;
 

@@ -102,12 +102,12 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
     }
 
     private CompletionStage<Boolean> publish(NacosHttpRequest request) {
-        NacosConfigService.rejectEncrypted(request.param("encryptedDataKey"));
+        NacosConfigService.rejectUnsupported(request::param);
         NacosConfigService.Publication publication = new NacosConfigService.Publication(
                 requireNonNullElse(request.form().get("content"), ""),
                 request.param("type"),
                 request.header("casMd5"),
-                request.longHeader("betaIps"),
+                request.form().find("betaIps").orElseGet(() -> request.longHeader("betaIps")),
                 request.param("tag"));
         return documents
                 .publish(request.caller(), request.documentId(), publication)
@@ -182,6 +182,11 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
                 .put("srcUser", version.author().user())
                 .put("srcIp", version.author().address())
                 .put("opType", !version.hasContent() ? "D" : version.number() == 1 ? "I" : "U")
+                .put(
+                        "publishType",
+                        version.rule() != null || version.action() == DocumentVersion.Action.WITHDRAWN
+                                ? "gray"
+                                : "formal")
                 .put("createdTime", time)
                 .put("lastModifiedTime", time);
         return version.rule() == null

@@ -28,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Applies Nacos semantics to the config center, for both HTTP and gRPC clients. */
 record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) {
@@ -86,11 +87,16 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
         });
     }
 
-    /** Rejects encrypted content: the data key is not stored, so the content could never be decrypted. */
-    static void rejectEncrypted(String encryptedDataKey) {
-        if (!encryptedDataKey.isEmpty()) {
+    /** Rejects a publication whose content could never be decrypted, or would reach more clients than intended. */
+    static void rejectUnsupported(UnaryOperator<String> parameters) {
+        if (!parameters.apply("encryptedDataKey").isEmpty()) {
             throw new IllegalArgumentException(
                     "encryptedDataKey is not supported; publish without the encryption plugin");
+        }
+        for (String name : List.of("grayName", "grayRuleExp", "grayMatchRuleExp")) {
+            if (!parameters.apply(name).isEmpty()) {
+                throw new IllegalArgumentException(name + " is not supported; select the clients with betaIps or tag");
+            }
         }
     }
 

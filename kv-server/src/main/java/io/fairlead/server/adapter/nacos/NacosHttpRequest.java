@@ -98,8 +98,7 @@ record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller) {
     }
 
     NacosConfigClient reader() {
-        return new NacosConfigClient(
-                caller, "", form.find("tag").orElseGet(() -> header("Vipserver-Tag")));
+        return new NacosConfigClient(caller, "", form.find("tag").orElseGet(() -> header("Vipserver-Tag")));
     }
 
     long pageNumber() {

@@ -46,7 +46,16 @@ final class ConfigJson {
 
     static ObjectNode of(ChangeResult changed) {
         ObjectNode json = of(changed.id()).put("revision", changed.revision());
-        return json.setAll(of(changed.version()));
+        json.setAll(of(changed.version()));
+        DocumentVersion gray = changed.gray();
+        if (gray != null && gray.number() != changed.version().number()) {
+            json.set("gray", of(gray));
+            json.put(
+                    "warning",
+                    "the canary (gray) release stays active: its clients keep version " + gray.number()
+                            + " until you withdraw or promote it");
+        }
+        return json;
     }
 
     static ObjectNode of(DocumentVersion version) {

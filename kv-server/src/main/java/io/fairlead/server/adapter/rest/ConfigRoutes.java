@@ -78,6 +78,7 @@ public final class ConfigRoutes {
     }
 
     private CompletionStage<WebResponse> publish(ConfigRequest configRequest) {
+        configRequest.refuseGrayRule();
         return configRequest
                 .draft(center)
                 .thenCompose(draft -> center.publish(configRequest.publication(), draft)
@@ -92,6 +93,7 @@ public final class ConfigRoutes {
     }
 
     private CompletionStage<WebResponse> rollback(ConfigRequest configRequest) {
+        configRequest.refuseGrayRule();
         long to = configRequest.request().query().number("to", 0, 1, Long.MAX_VALUE);
         if (to == 0) {
             throw new WebException(

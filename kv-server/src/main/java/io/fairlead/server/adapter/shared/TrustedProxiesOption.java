@@ -1,8 +1,8 @@
 package io.fairlead.server.adapter.shared;
 
-import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
+import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.transport.TrustedProxies;
 import java.util.List;
 

@@ -54,7 +54,11 @@ public final class ConfigChange {
 
     /** The result of a commit at {@code revision}. An unchanged document keeps its own revision. */
     public ChangeResult resultAt(long revision) {
-        return new ChangeResult(id(), version, isUnchanged() ? storeState.modRevision() : revision);
+        return new ChangeResult(
+                id(),
+                version,
+                isUnchanged() ? storeState.modRevision() : revision,
+                after == null ? null : after.gray());
     }
 
     /** Adds the compares and, unless the document is unchanged, the writes. */

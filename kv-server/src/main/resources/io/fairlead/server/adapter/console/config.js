@@ -45,10 +45,10 @@ function List({ namespace, known }) {
     <${Failure} problem=${problem} />
     ${data && html`<${Table} headings=${[t('Document'), t('Group'), t('Version'), t('Last change')]} items=${some}
       empty=${data.documents.length ? t('No documents match the search.') : t('No documents are published in this namespace.')}
-      row=${({ group, document, version, user, comment, time }) => html`<tr key=${`${group}/${document}`}>
+      row=${({ group, document, version, gray, user, comment, time }) => html`<tr key=${`${group}/${document}`}>
         <td><a href=${linkTo(namespace, group, document)}>${document}</a></td>
         <td>${group === DEFAULT_GROUP ? '' : group}</td>
-        <td>${version}</td>
+        <td>${version} ${gray && html`<${Badge} kind="some">${t('canary release active')}<//>`}</td>
         <td>${comment} <${Ago} millis=${Date.parse(time)} />${user && ` · ${user}`}</td>
       </tr>`} />`}
     ${isNew && html`<${Dialog} title=${t('New document')} action=${t('Continue')} onClose=${() => setNew(false)}
@@ -104,15 +104,24 @@ function Document({ namespace, group, name }) {
     await Promise.all([reload(), reloadHistory()]);
     return version;
   };
-  const publish = async ({ comment, ...some }) => {
+  const publish = async ({ comment, canary, ...some }) => {
     const { text } = draft;
-    if (Object.values(some).some(Boolean)) {
+    if (canary) {
+      if (!Object.values(some).some((value) => value.trim())) {
+        throw new Error(t('Enter a label, an address or a percentage to select the clients of the canary release.'));
+      }
       await change('PUT', ['gray'], { comment, ...some }, { body: text });
       open(published);
       return;
     }
     const version = await change('PUT', [], { comment, known: draft.base.version || undefined }, { body: text });
     setDraft((now) => ({ ...now, base: { content: text, version } }));
+  };
+  const rollBack = async ({ comment, withdraw }) => {
+    await change('POST', ['rollback'], { to: dialog.version.version, comment });
+    if (withdraw) {
+      await change('DELETE', ['gray'], { known: published.gray.version });
+    }
   };
   const isChanged = draft && draft.text !== draft.base.content;
   const isOvertaken = isChanged && published && published.version !== draft.base.version;
@@ -138,14 +147,15 @@ function Document({ namespace, group, name }) {
         <${Readers} address=${path([...own, 'readers'], query)} newest=${published?.version} />
       </aside>
     </div>
-    ${dialog?.kind === 'publish' && html`<${Publish} before=${published.content} after=${draft.text} onDone=${publish}
+    ${dialog?.kind === 'publish' && html`<${Publish} before=${published.content} after=${draft.text} gray=${published.gray} onDone=${publish}
       onProblem=${(failure) => setDialog({ problem: failure })} onClose=${() => setDialog((now) => now?.problem && now)} />`}
     ${dialog?.kind === 'gray' && published.gray && html`<${Dialog} title=${t('Canary (gray) release')} action=${t('Promote to all clients')} onClose=${() => setDialog()}
       onDone=${() => change('POST', ['gray', 'promote'])}>
+      <p>${t('Selected clients: {0}', ruleOf(published.gray))}</p>
       <${Compared} before=${published.content} after=${published.gray.content} />
       <button type="button" class="danger" onClick=${() => change('DELETE', ['gray']).then(() => setDialog())}>${t('Withdraw canary')}</button><//>`}
     ${dialog?.kind === 'version' && html`<${Version} own=${own} query=${query} version=${dialog.version} now=${published}
-      onDone=${({ comment }) => change('POST', ['rollback'], { to: dialog.version.version, comment })} onClose=${() => setDialog()} />`}`;
+      onDone=${rollBack} onClose=${() => setDialog()} />`}`;
 }
 
 function Editor({ draft, type, label, problem, onChange }) {
@@ -175,26 +185,34 @@ function Compared({ before, after }) {
   return parts && html`<${Difference} parts=${parts} />`;
 }
 
+const ruleOf = ({ labels, addresses, percent }) => [...labels, ...addresses, ...percent ? [`${percent}%`] : []].join(', ');
+
+const staysActive = (gray) => t('The canary release stays active: its clients ({0}) keep version {1}.', ruleOf(gray), gray.version);
+
 /** What is wrong with the text is shown where it stands; all else in the dialog. */
-function Publish({ before, after, onDone, onProblem, onClose }) {
+function Publish({ before, after, gray, onDone, onProblem, onClose }) {
+  const [isCanary, setCanary] = useState(false);
   const publish = async (fields) => {
     try {
       await onDone(fields);
     } catch (problem) {
-      if (problem.status !== 400) {
+      if (problem.status !== 400 || fields.canary) {
         throw problem.status === CONFLICT ? new Error(t('Another version was published while you were editing. Close this dialog and review the differences.')) : problem;
       }
       onProblem(problem);
     }
   };
-  return html`<${Dialog} title=${t('Review changes')} action=${t('Publish')} onDone=${publish} onClose=${onClose}>
+  return html`<${Dialog} title=${t('Review changes')} onDone=${publish} onClose=${onClose}
+    action=${isCanary ? t('Publish to selected clients') : t('Publish to all clients')}>
     <${Compared} before=${before} after=${after} />
     <${Field} label=${t('Comment')} name="comment" />
-    <details><summary>${t('Canary (gray) release: publish to selected clients only')}</summary>
-      <${Field} label=${t('Client labels')} name="label" placeholder="canary" />
-      <${Field} label=${t('Client IP addresses or CIDR ranges')} name="address" placeholder="10.1.0.0/16" />
-      <${Field} label=${t('Percentage of clients')} name="percent" type="number" min="1" max="100" />
-    </details>
+    <label class="inline"><input type="checkbox" name="canary" onChange=${(event) => setCanary(event.target.checked)} />
+      ${t('Canary (gray) release: publish to selected clients only')}</label>
+    ${gray && html`<p>${isCanary ? t('This replaces the active canary release.') : staysActive(gray)}</p>`}
+    ${isCanary && html`
+      <${Field} label=${t('Client labels')} name="label" hint=${t('For example: {0}', 'canary')} />
+      <${Field} label=${t('Client IP addresses or CIDR ranges')} name="address" hint=${t('For example: {0}', '10.1.0.0/16')} />
+      <${Field} label=${t('Percentage of clients')} name="percent" type="number" min="1" max="100" />`}
   <//>`;
 }
 
@@ -203,7 +221,8 @@ function History({ versions, ask }) {
     ${versions.length === 0 && html`<${Empty}>${t('No versions yet.')}<//>`}
     <ol class="versions">${versions.map((version) => html`<li key=${version.version}>
       <button class="fold" onClick=${() => ask({ kind: 'version', version })}>${version.version}</button>
-      <div>${version.comment || version.action}<small><${Ago} millis=${Date.parse(version.time)} /> · ${version.user || version.address}</small></div>
+      <div>${version.comment || version.action}
+        ${version.action === 'gray' && html` <${Badge} kind="some">${t('canary: {0}', ruleOf(version))}<//>`}<small><${Ago} millis=${Date.parse(version.time)} /> · ${version.user || version.address}</small></div>
     </li>`)}</ol></section>`;
 }
 
@@ -228,6 +247,9 @@ function Version({ own, query, version, now, onDone, onClose }) {
   return html`<${Dialog} title=${t('Roll back to version {0}?', version.version)} action=${t('Roll back')} onDone=${onDone} onClose=${onClose}>
     <${Failure} problem=${problem} />
     ${data && html`<${Compared} before=${now.content} after=${data.content} />`}
+    ${version.action === 'gray' && html`<p>${t('This version was a canary release. The rollback publishes it to all clients.')}</p>`}
+    ${now.gray && html`<p>${staysActive(now.gray)}</p>
+      <label class="inline"><input type="checkbox" name="withdraw" /> ${t('Also withdraw the canary release')}</label>`}
     <${Field} label=${t('Comment')} name="comment" />
   <//>`;
 }

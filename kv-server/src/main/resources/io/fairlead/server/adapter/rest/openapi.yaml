@@ -785,6 +785,7 @@ paths:
       summary: Roll back to a version
       description: >-
         Publishes the content of an earlier version as a new version. This also restores a deleted document.
+        An active canary release stays active, and the response then has `gray` and `warning`.
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
@@ -2124,7 +2125,10 @@ components:
         gray:
           allOf:
             - $ref: '#/components/schemas/Version'
-          description: The active canary release, if any. Absent in the response to a change.
+          description: The active canary release, if any. Absent in the response that starts it.
+        warning:
+          type: string
+          description: In the response to a change, says that the clients of the canary release do not get it.
         charset:
           type: string
           description: The charset in which the request body was decoded. Present only if it was not UTF-8.

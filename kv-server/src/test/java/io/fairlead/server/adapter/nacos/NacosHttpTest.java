@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nacos' API as scripts and clients of its first generation use it. */
-@KvCluster
+@KvCluster(options = "--trusted-proxies=127.0.0.1")
 @Timeout(180)
 class NacosHttpTest {
     private final HttpTester http;

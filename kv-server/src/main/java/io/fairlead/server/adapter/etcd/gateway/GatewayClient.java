@@ -1,10 +1,10 @@
 package io.fairlead.server.adapter.etcd.gateway;
 
-import io.fairlead.server.transport.TrustedProxies;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.transport.ClientCertificate;
 import io.fairlead.server.transport.ClientMemory;
 import io.fairlead.server.transport.ConnectionLimiter;
+import io.fairlead.server.transport.TrustedProxies;
 import io.fairlead.server.transport.UnreadResponses;
 import io.fairlead.server.transport.WaitAccount;
 import io.netty.channel.Channel;
@@ -105,7 +105,8 @@ abstract class GatewayClient implements Caller {
     }
 
     /** Returns the client's {@code grpc-timeout} header, or null if there is none. */
-    @Nullable String timeout() {
+    @Nullable
+    String timeout() {
         return null;
     }
 

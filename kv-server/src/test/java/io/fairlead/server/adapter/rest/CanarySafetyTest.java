@@ -1,0 +1,101 @@
+package io.fairlead.server.adapter.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.KvCluster;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A canary release reaches the clients that it selects, and no others. The test is a trusted proxy. */
+@KvCluster(options = "--trusted-proxies=127.0.0.1,10.9.0.0/16")
+class CanarySafetyTest {
+    private static final String DOCUMENTS = "/config/v1/documents/";
+    private static final String NACOS = "/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=";
+
+    private final HttpTester http;
+
+    CanarySafetyTest(EmbeddedKv kv) {
+        http = AdapterSupport.http(kv.members().get(0));
+    }
+
+    private void release(String name, String rule) {
+        http.send("PUT", DOCUMENTS + name + ".yml", "v: old");
+        assertThat(http.send("PUT", DOCUMENTS + name + ".yml/gray?" + rule, "v: new")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    /** Whether the client gets the canary version, which must be the same in every protocol. */
+    private boolean isSelected(String name, String... headers) {
+        List<Boolean> results =
+                List.of(DOCUMENTS + name + ".yml", NACOS + name + ".yml", "/spring/" + name + "-default.yml").stream()
+                        .map(path -> http.send("GET", path, "", headers).body().contains("new"))
+                        .toList();
+        assertThat(results).containsOnly(results.get(0));
+        return results.get(0);
+    }
+
+    @Test
+    void the_last_address_that_is_no_proxys_selects_the_client() {
+        release("address", "address=10.1.0.0/16,2001:db8::1");
+
+        assertThat(isSelected("address", "X-Forwarded-For", "10.1.0.1, 10.9.0.1"))
+                .isTrue();
+        assertThat(isSelected("address", "X-Forwarded-For", "[2001:db8::1]:443"))
+                .isTrue();
+        assertThat(isSelected("address", "X-Real-IP", "10.1.0.1:5000")).isTrue();
+        assertThat(isSelected("address", "X-Forwarded-For", "10.1.0.1, 10.2.0.1"))
+                .isFalse();
+        assertThat(isSelected("address", "X-Forwarded-For", "10.1.0.1, unknown"))
+                .isFalse();
+    }
+
+    @Test
+    void a_percentage_divides_the_clients_behind_one_proxy() {
+        release("share", "percent=50");
+
+        assertThat(IntStream.range(0, 40)
+                        .filter(i -> isSelected("share", "X-Forwarded-For", "10.1.0." + i))
+                        .count())
+                .isBetween(10L, 30L);
+    }
+
+    @Test
+    void a_rule_that_is_empty_or_in_the_wrong_place_publishes_nothing() {
+        http.send("PUT", DOCUMENTS + "refused.yml", "v: old");
+
+        for (String rest : List.of("/gray", "/gray?label=&address=,", "?percent=5", "?label=canary")) {
+            assertThat(http.send("PUT", DOCUMENTS + "refused.yml" + rest, "v: new")
+                            .status())
+                    .as(rest)
+                    .isEqualTo(400);
+        }
+        for (String rule : List.of("grayName=a", "betaIps=,")) {
+            assertThat(http.send("POST", NACOS + "refused.yml&content=new&" + rule)
+                            .status())
+                    .as(rule)
+                    .isEqualTo(400);
+        }
+        assertThat(isSelected("refused")).isFalse();
+    }
+
+    @Test
+    void a_rollback_says_that_the_canary_release_stays() {
+        release("back", "label=blue");
+
+        JsonNode response =
+                http.send("POST", DOCUMENTS + "back.yml/rollback?to=1").json();
+
+        assertThat(response.path("warning").asText()).contains("its clients keep version 2");
+        assertThat(response.at("/gray/labels/0").asText()).isEqualTo("blue");
+        assertThat(http.send("GET", NACOS.replace("configs", "history") + "back.yml&search=accurate")
+                        .json()
+                        .findValuesAsText("publishType"))
+                .containsExactly("gray", "formal");
+    }
+}
