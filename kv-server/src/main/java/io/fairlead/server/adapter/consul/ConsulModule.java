@@ -55,7 +55,10 @@ public final class ConsulModule implements AdapterModule {
     @Override
     public void start(AdapterContext context) {
         ConsulRules rules = context.config().clients().consul();
-        ConsulRouter routes = new ConsulRouter(context.routes(), Datacenter.name(context.options()));
+        ConsulRouter routes = new ConsulRouter(
+                context.routes(),
+                Datacenter.name(context.options()),
+                new NewClusterGate(context.replica(), context.worker()));
         ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
         consul.addTo(routes);
         consul.startInvalidatingSessions();

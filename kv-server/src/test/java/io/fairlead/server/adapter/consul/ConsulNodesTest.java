@@ -86,6 +86,19 @@ class ConsulNodesTest {
     }
 
     @Test
+    void the_first_registration_in_a_new_cluster_has_a_node() {
+        try (EmbeddedKv fresh = EmbeddedKv.builder().start()) {
+            HttpTester first = AdapterSupport.http(fresh.members().get(0));
+            first.send("PUT", "/v1/agent/service/register", "{\"Name\":\"first\",\"Address\":\"192.0.2.1\"}");
+
+            assertThat(ok(first.send("GET", "/v1/catalog/service/first"))
+                            .at("/0/Node")
+                            .asText())
+                    .isEqualTo(fresh.members().get(0).name());
+        }
+    }
+
+    @Test
     void an_instance_without_a_node_answers_to_any_host_until_one_registers_it() {
         register(NO_HOST, "{'Name':'old','Address':'10.2.0.1','Check':{'TTL':'10m'}}");
         change("10.2.0.7", "agent/check/pass/service:old", "");
