@@ -556,6 +556,19 @@ public final class KvStore {
         return readView(view -> EndedVersions.measure(view, after, sizes));
     }
 
+    /** Returns the index of the last log entry whose effect would survive a crash without a replay of the log. */
+    public long flushedIndex() {
+        return readView(View::flushedIndex);
+    }
+
+    /** Starts an asynchronous flush, after which {@link #flushedIndex} is at least the current {@link #appliedIndex}. */
+    public void startFlush() {
+        var unused = readView(view -> {
+            view.startFlush();
+            return true;
+        });
+    }
+
     /** Returns the size in bytes of the store's files and of its unflushed data in memory. */
     public long dbSizeBytes() {
         return readView(View::sizeBytes);

@@ -1,5 +1,6 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.server.observability.metrics.StaleReadMetrics;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
@@ -97,6 +98,7 @@ public record ClientEndpoints(
                 consensus.machine().watches(),
                 config.dataDirectory(),
                 replica::quotaBytes);
+        StaleReadMetrics.register(registry, replica.staleReads());
         CallMetrics.register(registry, rpcs);
         LimitMetrics.register(registry, AllLimits.GROUPS, replica.memory());
         LimitMetrics.register(registry, replica.indexes());

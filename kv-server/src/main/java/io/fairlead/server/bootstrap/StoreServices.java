@@ -1,5 +1,7 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.server.adapter.rest.RestModule;
+import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.comparison.StoreComparer;
 import io.fairlead.kv.lease.LeaseKeeper;
@@ -85,6 +87,8 @@ public record StoreServices(
                 new SlowCalls(
                         config.clients().slowCall(), consensus.latencies()::slowestStageSince, Clock.systemUTC()));
         startup.addComponent(replica::close);
+        replica.staleReads().setDefaultMaxAge(AdapterContext.optionsOf(config).duration(RestModule.MAX_STALENESS));
+        startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
         return new StoreServices(replica, tokens, selfPreservation, startCorruptionCheck(consensus, replica, startup));
     }
 

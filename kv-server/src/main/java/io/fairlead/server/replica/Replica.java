@@ -105,6 +105,8 @@ public final class Replica implements AutoCloseable {
     private final IndexAdmission indexAdmission;
     private final FloodGate writeThrottle;
     private final ReplicaEnvironment environment;
+    private final StaleReads staleReads =
+            new StaleReads(this::nanoTime, () -> standing().hasLeader());
     private volatile long servedIndex;
     private volatile boolean isWhole;
     private volatile boolean isFenced;
@@ -841,6 +843,12 @@ public final class Replica implements AutoCloseable {
                 status.commitIndex(),
                 status.appliedIndex(),
                 status.role() == RaftStatus.Role.LEARNER);
+    }
+
+    /** {@return the age of this member's data, and the means to read it without a quorum} */
+    @Internal
+    public StaleReads staleReads() {
+        return staleReads;
     }
 
     /** The time since this member last heard from a leader; zero on the leader. */

@@ -2,6 +2,10 @@ package io.fairlead.server.transport;
 
 import static java.util.Objects.requireNonNull;
 
+import io.fairlead.server.api.http.StaleParameter;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.StaleReads;
+import java.time.Duration;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.BasicAuthenticator;
@@ -53,6 +57,7 @@ final class HttpExchange {
     private final Tracer.Span span;
     private @Nullable String password;
     private @Nullable SseStream events;
+    private StaleReads.@Nullable Reader staleReader;
     private boolean hasResponse;
 
     HttpExchange(HttpDispatcher dispatcher, HttpServerRequest request, Match match, Context context) {
@@ -98,6 +103,10 @@ final class HttpExchange {
 
     /** Returns the token for a password or from the protocol's own place; null if the caller's stays. */
     private CompletionStage<@Nullable String> checkPassword() {
+        Duration maxAge = policy.maxStaleness().apply(new MultiMapFields(request.params()));
+        if (!maxAge.isZero()) {
+            staleReader = dispatcher.replica().staleReads().reader(caller, maxAge);
+        }
         String authorization = HttpCaller.authorization(request);
         if (authorization == null || !BasicAuthenticator.isBasic(authorization)) {
             return CompletableFuture.<@Nullable String>completedFuture(
@@ -109,8 +118,12 @@ final class HttpExchange {
         password = authorization;
         return dispatcher
                 .authenticator()
-                .authenticate(caller, authorization)
+                .authenticate(effectiveCaller(), authorization)
                 .<@Nullable String>thenApply(token -> token);
+    }
+
+    private Caller effectiveCaller() {
+        return staleReader == null ? caller : staleReader;
     }
 
     /** Fails unless the route's policy admits the caller. The result is the maximum size of its body. */
@@ -124,7 +137,7 @@ final class HttpExchange {
             TransportLimits.ANONYMOUS_BODY.check(HttpBodyReader.announcedLength(request));
             return CompletableFuture.completedFuture(TransportLimits.ANONYMOUS_BODY.maxInt());
         }
-        return dispatcher.replica().authenticate(caller).thenApply(any -> Integer.MAX_VALUE);
+        return dispatcher.replica().authenticate(effectiveCaller()).thenApply(any -> Integer.MAX_VALUE);
     }
 
     /** Whether the request has no token, but a form or a query that may contain credentials. */
@@ -143,7 +156,7 @@ final class HttpExchange {
                 new MultiMapFields(request.params()),
                 new MultiMapFields(request.headers()),
                 HttpBody.of(body),
-                caller);
+                effectiveCaller());
         Supplier<CompletionStage<WebResponse>> handler =
                 () -> match.route().handler().handle(webRequest);
         step(
@@ -211,6 +224,10 @@ final class HttpExchange {
             dispatcher.authenticator().invalidate(password);
         }
         WebResponse response = OutcomeHeaders.ofRequest(request.method().name(), caller.hasWritten(), ofLastStep);
+        Long age = staleReader == null ? null : staleReader.staleSeconds().orElse(null);
+        if (age != null) {
+            response = response.withHeader(StaleParameter.HEADER, age.toString());
+        }
         span.end(Integer.toString(response.status()), response.status() >= 500);
         if (reader.expectsBody()) {
             response = abandonBody(response);

@@ -73,6 +73,16 @@ public final class View {
         return tables;
     }
 
+    /** The applied index that the database's files contain now. */
+    public long flushedIndex() {
+        return StoreState.readPersisted(database).appliedIndex();
+    }
+
+    /** Starts an asynchronous flush of the database. */
+    public void startFlush() {
+        database.flush(false);
+    }
+
     /** Bytes of files and memory tables. */
     public long sizeBytes() {
         return database.sizeBytes();

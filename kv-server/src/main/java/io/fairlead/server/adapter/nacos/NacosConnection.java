@@ -57,6 +57,9 @@ final class NacosConnection {
     volatile long lastActivityNanos = System.nanoTime();
     volatile boolean isClosed;
 
+    /** Clients open separate connections for configuration and for naming. */
+    volatile boolean isForNaming;
+
     /** Whether this member has made the client reconnect, so that its instances must outlast this connection. */
     volatile boolean isRedirected;
 

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.util.Set;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.BasicAuthenticator;
@@ -28,6 +29,16 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
 
     private static final int MAX_ERROR_CHARACTERS = 1_000;
 
+    /** What a client needs to start with its configuration. None of these routes writes. */
+    private static final Set<String> WITH_STALE_READS = Set.of(
+            "GET /v1/cs/configs",
+            "GET /v2/cs/config",
+            "GET /v3/client/cs/config",
+            "POST /v1/cs/configs/listener",
+            "POST /v1/auth/login",
+            "POST /v1/auth/users/login",
+            "POST /v3/auth/user/login");
+
     /** Returns a view that adds routes which need no credentials. */
     NacosHttpApi forEverybody() {
         return new NacosHttpApi(routes, authenticator, access, true);
@@ -42,6 +53,9 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
                         ? policy.withAccess(RoutePolicy.Access.EVERYBODY)
                         : policy.withAccess(RoutePolicy.Access.USERS_WITH_FORM_CREDENTIALS)
                                 .withToken(NacosHttpApi::findToken));
+        if (WITH_STALE_READS.contains(method + " " + path)) {
+            table = table.withStaleReads(access.replica().staleReads().defaultMaxAge());
+        }
         WebHandler webHandler = request -> NacosAccess.parse(
                         request.body().plain().length,
                         () -> new NacosHttpRequest(new FormFields(request), request.headers(), request.caller()))

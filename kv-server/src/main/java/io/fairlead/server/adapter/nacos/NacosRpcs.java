@@ -2,6 +2,8 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.server.replica.StaleReads;
+import java.util.Set;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebException;
@@ -39,6 +41,9 @@ final class NacosRpcs {
 
     /** A parsed request up to this size is covered by what the transport charges for a call. */
     private static final long SMALL_TREE_BYTES = 8 << 10;
+
+    /** The requests that a member without a quorum can serve from its own data. */
+    private static final Set<String> CONFIG_READS = Set.of("ConfigQueryRequest", "ConfigBatchListenRequest");
 
     private final NacosAccess access;
     private final MemoryBudget memory;
@@ -116,6 +121,7 @@ final class NacosRpcs {
 
         private void setUp(NacosGrpcRequest request) {
             NacosConnection opened = new NacosConnection(connectionId(caller), responses, memory);
+            opened.isForNaming = request.json().path("labels").path("module").asText("").equals("naming");
             connection = opened;
             NacosConnection replaced = connections.put(caller.address(), opened);
             if (replaced != null) {
@@ -191,7 +197,10 @@ final class NacosRpcs {
     private CompletionStage<NacosMessage> dispatch(BasicAuthenticator passwords, Caller caller, Payload payload) {
         String type = payload.getMetadata().getType();
         NacosConnection connection = connections.get(caller.address());
-        if (isIsolated()) {
+        if (connection != null && (type.contains("Instance") || type.contains("Service"))) {
+            connection.isForNaming = true;
+        }
+        if (mustMove(connection)) {
             return completedFuture(
                     NacosMessage.failure("ErrorResponse", NacosMessage.NOT_READY, "this member has no leader"));
         }
@@ -216,7 +225,11 @@ final class NacosRpcs {
         }
         int size = payload.getBody().getValue().size();
         MemoryBudget.Account account = memory.open(MemoryBudget.Use.REQUESTS);
-        return authenticate(passwords, caller, payload)
+        StaleReads staleReads = access.replica().staleReads();
+        StaleReads.Reader reader = CONFIG_READS.contains(type) && !staleReads.defaultMaxAge().isZero()
+                ? staleReads.reader(caller, staleReads.defaultMaxAge())
+                : null;
+        return authenticate(passwords, reader == null ? caller : reader, payload)
                 .thenCompose(sender -> NacosAccess.parse(size, () -> NacosGrpcRequest.of(sender, payload)))
                 .thenCompose(request -> {
                     long treeBytes = request.treeBytes();
@@ -225,6 +238,12 @@ final class NacosRpcs {
                     }
                     connection.owners().forEach(owner -> owner.refresh(request.caller()));
                     return handler.handle(connection, request);
+                })
+                .thenApply(response -> {
+                    if (reader != null) {
+                        reader.staleSeconds().ifPresent(age -> response.json().put("staleSeconds", age));
+                    }
+                    return response;
                 })
                 .whenComplete((response, failure) -> account.close());
     }
@@ -277,9 +296,15 @@ final class NacosRpcs {
 
     // ------------------------------------------------------------------------------------------------ connections
 
-    /** A member without a leader cannot renew instances, so its clients must move before their instances expire. */
-    private boolean isIsolated() {
-        return leaderlessTicks > 1 && !hasLeader.getAsBoolean();
+    /**
+     * A member without a leader cannot renew instances, so its clients must move before their instances expire. Clients
+     * of documents may stay while it serves stale reads.
+     */
+    private boolean mustMove(@Nullable NacosConnection connection) {
+        StaleReads staleReads = access.replica().staleReads();
+        return leaderlessTicks > 1
+                && !hasLeader.getAsBoolean()
+                && ((connection != null && connection.isForNaming) || !staleReads.isWithin(staleReads.defaultMaxAge()));
     }
 
     /** Must be called every few seconds, by one thread. */
@@ -290,7 +315,7 @@ final class NacosRpcs {
         for (NacosConnection connection : connections.values()) {
             long idleNanos = now - connection.lastActivityNanos;
             // If this process was paused, the client has re-registered elsewhere, and that registration is kept.
-            if (idleNanos > IDLE_TIMEOUT_NANOS || isIsolated()) {
+            if (idleNanos > IDLE_TIMEOUT_NANOS || mustMove(connection)) {
                 connection.isRedirected = idleNanos <= IDLE_TIMEOUT_NANOS;
                 connection.end();
                 continue;

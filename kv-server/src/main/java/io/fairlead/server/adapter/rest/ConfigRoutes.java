@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.rest;
 
+import java.time.Duration;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
@@ -74,7 +75,8 @@ public final class ConfigRoutes {
             String method,
             String path,
             Function<ConfigRequest, CompletionStage<WebResponse>> handler) {
-        routes.add(method, path, ConfigErrors.withErrorMapping(request -> handler.apply(new ConfigRequest(request))));
+        WebRoutes table = method.equals("GET") ? routes.withStaleReads(Duration.ZERO) : routes;
+        table.add(method, path, ConfigErrors.withErrorMapping(request -> handler.apply(new ConfigRequest(request))));
     }
 
     private CompletionStage<WebResponse> publish(ConfigRequest configRequest) {

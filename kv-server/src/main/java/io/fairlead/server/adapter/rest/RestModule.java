@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.rest;
 
+import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.adapter.shared.TrustedProxiesOption;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
@@ -13,9 +14,17 @@ import java.util.List;
 
 /** The native HTTP API: registry, configuration, releases, cluster status, and its OpenAPI description. */
 public final class RestModule implements AdapterModule {
+    /** Applies to several adapters, which get its value from the replica. */
+    public static final Option MAX_STALENESS = Option.of(
+            "config-max-staleness",
+            ValueType.DURATION,
+            "0",
+            "When no quorum is reachable, serve documents to Spring Cloud Config and Nacos clients from this member's"
+                    + " data, until it is this old. Such responses are marked with their age. 0 fails these reads.");
+
     @Override
     public List<Option> options() {
-        return List.of(TrustedProxiesOption.OPTION);
+        return List.of(TrustedProxiesOption.OPTION, MAX_STALENESS);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.fairlead.server.adapter.springconfig;
 
+import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.service.secrets.SecretService;
+import io.fairlead.server.service.secrets.KeyFile;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.common.option.Option;
@@ -32,6 +35,9 @@ public final class SpringConfigModule implements AdapterModule {
 
     @Override
     public void start(AdapterContext context) {
-        new SpringRoutes(context.configCenter(), context.replica().memory()).addTo(context.routes());
+        KeyFile keyFile = SecretOptions.open(context.options());
+        WebRoutes routes = context.routes().withStaleReads(context.replica().staleReads().defaultMaxAge());
+        new SecretRoutes(new SecretService(context.replica(), context.configCenter(), keyFile)).addTo(routes);
+        new SpringRoutes(context.configCenter(), context.replica().memory()).addTo(routes);
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.api.http;
 
+import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param access who may call the route when authentication is enabled
  * @param errors turns a failure into a response in the protocol's own form; also used for the handler's failures
  * @param token finds a token in the query (first) or the headers where the protocol has its own place for one; else null
+ * @param maxStaleness finds in the query how old the data may be when no quorum is reachable; zero for consistent reads
  */
 public record RoutePolicy(
         Access access,
         Function<Throwable, WebResponse> errors,
-        BiFunction<RequestFields, RequestFields, @Nullable String> token) {
+        BiFunction<RequestFields, RequestFields, @Nullable String> token,
+        Function<RequestFields, Duration> maxStaleness) {
     /** The policy of the native API, and of every route that states no other. */
-    public static final RoutePolicy DEFAULT = new RoutePolicy(Access.USERS, WebErrors::of, (query, headers) -> null);
+    public static final RoutePolicy DEFAULT = new RoutePolicy(Access.USERS, WebErrors::of, (query, headers) -> null, query -> Duration.ZERO);
 
     /** Who may call a route when authentication is enabled. The handler still checks permissions. */
     public enum Access {
@@ -33,16 +36,25 @@ public record RoutePolicy(
 
     /** Returns a copy with another access rule. */
     public RoutePolicy withAccess(Access newAccess) {
-        return new RoutePolicy(newAccess, errors, token);
+        return new RoutePolicy(newAccess, errors, token, maxStaleness);
     }
 
     /** Returns a copy with another form of errors. */
     public RoutePolicy withErrors(Function<Throwable, WebResponse> newErrors) {
-        return new RoutePolicy(access, newErrors, token);
+        return new RoutePolicy(access, newErrors, token, maxStaleness);
     }
 
     /** Returns a copy that also looks for a token in the query and the headers. */
     public RoutePolicy withToken(BiFunction<RequestFields, RequestFields, @Nullable String> newToken) {
-        return new RoutePolicy(access, errors, newToken);
+        return new RoutePolicy(access, errors, newToken, maxStaleness);
+    }
+
+    /**
+     * Returns a copy for routes that write nothing, and accept the {@link StaleParameter}.
+     *
+     * @param defaultMaxAge applies to requests without that parameter
+     */
+    public RoutePolicy withStaleReads(Duration defaultMaxAge) {
+        return new RoutePolicy(access, errors, token, query -> StaleParameter.maxAge(query, defaultMaxAge));
     }
 }

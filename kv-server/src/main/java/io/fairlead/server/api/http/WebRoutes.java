@@ -1,5 +1,6 @@
 package io.fairlead.server.api.http;
 
+import java.time.Duration;
 import io.fairlead.server.replica.Protocol;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -96,6 +97,11 @@ public final class WebRoutes {
     /** Returns a view of this table that adds routes which need no credentials. */
     public WebRoutes forEverybody() {
         return with(policy.withAccess(RoutePolicy.Access.EVERYBODY));
+    }
+
+    /** Returns a view of this table that adds routes {@linkplain RoutePolicy#withStaleReads with stale reads}. */
+    public WebRoutes withStaleReads(Duration defaultMaxAge) {
+        return with(policy.withStaleReads(defaultMaxAge));
     }
 
     /** Adds a route. The first matching route wins, except that wildcard routes are tried last. */

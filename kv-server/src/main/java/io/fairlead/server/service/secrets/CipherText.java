@@ -16,12 +16,23 @@ public record CipherText(String prefixes, String text) {
 
     private static final String END_OF_PREFIXES = "{plain}";
 
-    /** Stricter than Spring's, which takes a JSON object for a prefix and leaves it unencrypted. */
     private static final Pattern PREFIXES = Pattern.compile("(?:\\{[\\w.-]++:[^{}]*+})*+");
 
-    /** Splits a value after its prefixes. */
-    public static CipherText parse(String value) {
-        Matcher matcher = PREFIXES.matcher(value);
+    /** Prefixes stay unencrypted. Spring takes anything in braces with a colon for one, even a JSON object. */
+    private static final Pattern KNOWN_PREFIXES = Pattern.compile("(?:\\{(?:key|secret|name|profiles):[^{}]*+})*+");
+
+    /** Splits an encrypted value after its prefixes. */
+    static CipherText parse(String value) {
+        return split(PREFIXES, value);
+    }
+
+    /** Splits a text that is to be encrypted after its prefixes. */
+    public static CipherText ofClearText(String value) {
+        return split(KNOWN_PREFIXES, value);
+    }
+
+    private static CipherText split(Pattern prefixes, String value) {
+        Matcher matcher = prefixes.matcher(value);
         int end = matcher.lookingAt() ? matcher.end() : 0;
         return new CipherText(
                 value.substring(0, end),
