@@ -23,6 +23,7 @@ import io.fairlead.server.members.Members;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.observability.diagnostics.LatencyTracker;
 import io.fairlead.server.observability.metrics.RaftMetrics;
+import io.fairlead.server.replica.DocumentSizes;
 import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -172,11 +173,14 @@ public record ConsensusLayer(
     private static RaftConfig raftConfig(ServerConfig config) {
         RaftConfig defaults = RaftConfig.defaults();
         long memory = Runtime.getRuntime().maxMemory();
+        int envelopeBytes = config.maxMessageBytes() - config.maxRequestBytes();
         return RaftConfig.builder()
                 .heartbeatInterval(config.heartbeatInterval())
                 .electionTimeout(config.electionTimeout())
                 .leaderPatience(leaderWaitTimeout(config))
-                .maxEntryBytes(Math.max(defaults.maxEntryBytes(), config.maxMessageBytes()))
+                .maxEntryBytes(Math.max(
+                        defaults.maxEntryBytes(),
+                        new DocumentSizes(config.maxRequestBytes()).writeBytes() + envelopeBytes))
                 .maxPendingBytes(Math.min(defaults.maxPendingBytes(), memory / 4))
                 .maxUncommittedBytes(Math.min(defaults.maxUncommittedBytes(), memory / 4))
                 .logCacheBytes(Math.min(defaults.logCacheBytes(), memory / 8))

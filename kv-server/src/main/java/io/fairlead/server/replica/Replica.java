@@ -240,8 +240,8 @@ public final class Replica implements AutoCloseable {
             }));
             return later;
         }
-        if (request.getSerializedSize() > maxRequestBytes) {
-            return CompletableFuture.failedFuture(tooLargeError());
+        if (isTooLarge(request)) {
+            return CompletableFuture.failedFuture(tooLargeError(request));
         }
         if (kind.featureLevel() > featureLevel()) {
             return CompletableFuture.completedFuture(KvResult.failed(
@@ -296,11 +296,19 @@ public final class Replica implements AutoCloseable {
                 ReplicaException.Reason.OVERLOADED, true, "the store is at its quota and is still compacting history"));
     }
 
-    ReplicaException tooLargeError() {
+    boolean isTooLarge(MessageLite write) {
+        return write.getSerializedSize() > maxRequestBytes
+                && write.getSerializedSize() > documentSizes().limitOf(write);
+    }
+
+    ReplicaException tooLargeError(MessageLite write) {
         return refusals.record(new ReplicaException(
                 ReplicaException.Reason.TOO_LARGE,
                 true,
-                "the request is larger than " + maxRequestBytes + " bytes (--max-request-bytes)"));
+                "the request is larger than " + documentSizes().limitOf(write) + " bytes (--max-request-bytes)"
+                        + (featureLevel() < FeatureLevel.ATOMIC_WRITES
+                                ? "; documents may be larger once all members are upgraded"
+                                : "")));
     }
 
     IndexAdmission indexAdmission() {
@@ -762,6 +770,12 @@ public final class Replica implements AutoCloseable {
     @Internal
     public int maxRequestBytes() {
         return maxRequestBytes;
+    }
+
+    /** {@return the size limits of configuration documents} */
+    @Internal
+    public DocumentSizes documentSizes() {
+        return new DocumentSizes(maxRequestBytes);
     }
 
     /** The counts of failed requests on this member. */

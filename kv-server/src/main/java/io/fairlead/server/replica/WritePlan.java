@@ -90,8 +90,8 @@ public final class WritePlan {
 
     private void add(KvStore store, AtomicWriteRequest write) {
         writeCount++;
-        if (write.getSerializedSize() > replica.maxRequestBytes()) {
-            throw replica.tooLargeError();
+        if (replica.isTooLarge(write)) {
+            throw replica.tooLargeError(write);
         }
         Limits limits = store.limits();
         leases += write.getGrantsCount();

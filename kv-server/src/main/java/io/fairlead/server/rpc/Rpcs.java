@@ -3,6 +3,7 @@ package io.fairlead.server.rpc;
 import com.google.protobuf.Message;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rpcs {
     private final Map<String, Rpc> methods = new LinkedHashMap<>();
+    private final Map<String, Integer> maxRequestBytes = new HashMap<>();
     private final Tracer tracer;
 
     /** Creates an empty registry without tracing. */
@@ -34,6 +36,16 @@ public final class Rpcs {
     /** Registers a streaming method, named like {@code etcdserverpb.Watch/Watch}. */
     public <Q extends Message> void streaming(String name, Q request, Message response, Streaming<Q> method) {
         methods.put(name, new Rpc.StreamingRpc<>(name, request, response, method, new CallCounts(name), tracer));
+    }
+
+    /** Gives a method its own limit for the size of a request, in place of the transport's. */
+    public void setMaxRequestBytes(String name, int bytes) {
+        maxRequestBytes.put(name, bytes);
+    }
+
+    /** Returns a method's own limit for the size of a request, or {@code usual} if it has none. */
+    public int maxRequestBytes(String name, int usual) {
+        return maxRequestBytes.getOrDefault(name, usual);
     }
 
     /** Returns the method with this name, or null. */

@@ -106,7 +106,7 @@ public enum Setting implements Option {
             OptionGroup.CLIENTS,
             NUMBER,
             "1572864",
-            "Maximum size of a client request, in bytes, up to 16777216 (16 MiB)."),
+            "Maximum size of a client request, in bytes, up to 16777216 (16 MiB). A configuration document may have 5/3 of this size, up to 8 MiB."),
     MAX_TXN_OPS(OptionGroup.CLIENTS, NUMBER, "128", "Maximum number of operations in one transaction."),
     MAX_CONCURRENT_STREAMS(
             OptionGroup.CLIENTS,

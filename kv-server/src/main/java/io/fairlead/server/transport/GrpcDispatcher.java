@@ -92,7 +92,7 @@ public final class GrpcDispatcher {
         if (rpc == null) {
             call.reject(rpcs.unknown(path.toString().replaceFirst("^/", "")));
         } else {
-            call.open(rpc, headers);
+            call.open(rpc, headers, rpcs.maxRequestBytes(rpc.name(), maxMessageBytes));
         }
     }
 

@@ -73,7 +73,8 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
     }
 
     /** Starts or rejects a call of the method. */
-    void open(Rpc rpc, Http2Headers headers) {
+    void open(Rpc rpc, Http2Headers headers, int maxMessageBytes) {
+        reader.setMaxMessageBytes(maxMessageBytes);
         method = rpc.name();
         isStreaming = rpc instanceof Rpc.StreamingRpc<?>;
         if (rpc.tracer().isOn()) {

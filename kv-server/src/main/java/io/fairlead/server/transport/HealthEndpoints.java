@@ -72,7 +72,7 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         String path = requireNonNull(request.path());
-        List<String> excluded = request.params().getAll("exclude");
+        List<String> excluded = QueryFields.of(request).getAll("exclude");
         if (path.equals("/health")) {
             handleHealth(request, excluded);
             return;
@@ -105,13 +105,13 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
                         request,
                         200,
                         OpsEndpoints.TEXT,
-                        request.params().contains("verbose") ? report + "ok\n" : "ok\n");
+                        QueryFields.of(request).get("verbose") != null ? report + "ok\n" : "ok\n");
             }
         });
     }
 
     private void handleHealth(HttpServerRequest request, List<String> excludedAlarms) {
-        boolean isLocal = "true".equals(request.getParam("serializable"));
+        boolean isLocal = "true".equals(QueryFields.of(request).get("serializable"));
         checkAlarms(excludedAlarms)
                 .compose(alarm -> {
                     if (!alarm.isEmpty()) {

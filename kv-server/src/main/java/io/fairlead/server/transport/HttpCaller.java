@@ -63,7 +63,7 @@ final class HttpCaller implements Caller {
         }
         String found = ofToken(request.getHeader("x-consul-token"));
         if (found == null && isConsul) {
-            found = ofToken(request.getParam("token"));
+            found = ofToken(QueryFields.of(request).get("token"));
         }
         if (found == null && String.valueOf(request.path()).startsWith("/spring/")) {
             found = ofToken(request.getHeader("x-config-token")); // spring.cloud.config.token

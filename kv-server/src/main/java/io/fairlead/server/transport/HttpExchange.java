@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpExchange {
     private final HttpDispatcher dispatcher;
     private final HttpServerRequest request;
+    private final QueryFields query;
     private final Match match;
     private final RoutePolicy policy;
     private final Context context;
@@ -63,11 +64,18 @@ final class HttpExchange {
     HttpExchange(HttpDispatcher dispatcher, HttpServerRequest request, Match match, Context context) {
         this.dispatcher = dispatcher;
         this.request = request;
+        this.query = QueryFields.of(request);
         this.match = match;
         this.policy = match.route().policy();
         this.context = context;
         ClientMemory memory = dispatcher.memory();
-        this.reader = new HttpBodyReader(request, context, memory.requests(), dispatcher.maxBytes());
+        this.reader = new HttpBodyReader(
+                request,
+                context,
+                memory.requests(),
+                policy.carriesDocuments()
+                        ? dispatcher.replica().documentSizes().requestBytes()
+                        : dispatcher.maxBytes());
         this.writer = new HttpResponseWriter(request, context, memory);
         this.waitAccount = new WaitAccount(memory.budget(), reader::release);
         this.caller = new HttpCaller(
@@ -110,7 +118,7 @@ final class HttpExchange {
         String authorization = HttpCaller.authorization(request);
         if (authorization == null || !BasicAuthenticator.isBasic(authorization)) {
             return CompletableFuture.<@Nullable String>completedFuture(
-                    policy.token().apply(new MultiMapFields(request.params()), new MultiMapFields(request.headers())));
+                    policy.token().apply(query, new MultiMapFields(request.headers())));
         }
         if ("cross-site".equals(request.getHeader("sec-fetch-site"))) {
             throw new WebException(403, "cross-site requests with Basic authentication are not allowed");
@@ -144,7 +152,7 @@ final class HttpExchange {
     private boolean hasFormOnly() {
         String type = request.getHeader("content-type");
         return caller.token().isEmpty()
-                && (request.params().contains("username")
+                && (query.get("username") != null
                         || (HttpBodyReader.announcedLength(request) != 0 && (type == null || type.contains("form"))));
     }
 
@@ -153,7 +161,7 @@ final class HttpExchange {
                 request.method().name(),
                 requireNonNull(request.path()),
                 match.parameters(),
-                new MultiMapFields(request.params()),
+                query,
                 new MultiMapFields(request.headers()),
                 HttpBody.of(body),
                 effectiveCaller());
@@ -290,7 +298,7 @@ final class HttpExchange {
         writer.close();
     }
 
-    /** Adapts Vert.x headers or query parameters. */
+    /** Adapts Vert.x headers. */
     private record MultiMapFields(MultiMap map) implements RequestFields {
         @Override
         public @Nullable String get(String name) {

@@ -20,7 +20,7 @@ final class MessageReader {
     private static final int INITIAL_CAPACITY = 1024;
     private static final byte[] EMPTY = {};
 
-    private final int maxMessageBytes;
+    private int maxMessageBytes;
     private int prefixBytes;
     private byte compressed;
     private int length;
@@ -30,6 +30,10 @@ final class MessageReader {
 
     MessageReader(int maxMessageBytes) {
         this.maxMessageBytes = maxMessageBytes;
+    }
+
+    void setMaxMessageBytes(int bytes) {
+        maxMessageBytes = bytes;
     }
 
     /**
@@ -105,7 +109,8 @@ final class MessageReader {
     }
 
     /** Returns the framing error, if any. Nothing can be read after an error. */
-    @Nullable RpcError error() {
+    @Nullable
+    RpcError error() {
         return error;
     }
 

@@ -1,6 +1,8 @@
 package io.fairlead.server.transport;
 
+import io.fairlead.server.api.http.UrlEncoding;
 import io.fairlead.server.api.http.WebErrors;
+import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.limits.Limit;
 import io.fairlead.server.limits.LimitExceededException;
@@ -54,15 +56,11 @@ final class RequestHeads implements Handler<HttpServerRequest> {
         try {
             if (query != null) {
                 TransportLimits.QUERY_PARAMETERS.check(
-                        query.chars().filter(c -> c == '&' || c == ';').count());
-                request.params();
+                        query.chars().filter(c -> c == '&').count());
+                var unused = UrlEncoding.parseQuery(query);
             }
-        } catch (LimitExceededException e) {
+        } catch (LimitExceededException | WebException e) {
             respond(request, WebErrors.of(e));
-            return;
-        } catch (IllegalArgumentException e) {
-            // The exception quotes the query, which may contain a password.
-            respond(request, WebErrors.of(400, "invalid query encoding: write a literal % as %25"));
             return;
         }
         next.handle(request);

@@ -12,7 +12,7 @@ public final class TransportLimits {
     public static final Limit REQUEST = GROUP.variable(
             "request_bytes",
             "Size of a gRPC message or an HTTP request body, before and after decompression",
-            "`--max-request-bytes` plus 512 KiB, so 2 MiB by default; 40% more for the JSON gateway",
+            "`--max-request-bytes` plus 512 KiB, so 2 MiB by default; 40% more for the JSON gateway. Requests that publish documents: 3 times the size of a document plus 512 KiB, so 8 MiB",
             "");
 
     static final Limit ANONYMOUS_BODY = GROUP.bytes(

@@ -5,8 +5,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Failures;
-import io.fairlead.server.limits.LimitExceededException;
-import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.UpdateQueues;
@@ -54,10 +52,9 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
             throw new IllegalArgumentException("content is blank");
         }
         NacosLimits.METADATA.check(publication.betaIps.length());
-        center.checkLength(publication.content.length());
+        center.checkLength(publication.content);
         return center.authorizeEdits(caller, List.of(id))
-                .thenCompose(any -> WorkerPools.costly(
-                        publication.content.length(), () -> draft(id, publication.type, publication.content)))
+                .thenApply(any -> draft(id, publication.type, publication.content))
                 .thenCompose(draft -> update(id, () -> publishOnce(caller, id, publication, draft)));
     }
 
@@ -120,17 +117,13 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
         return OptionalLong.of(present.map(DocumentVersion::number).orElse(0L));
     }
 
-    /** Nacos accepts any content, so an unknown type or invalid syntax falls back to plain text. */
+    /** Nacos accepts any content and keeps its type. A type that the config center lacks becomes plain text. */
     DocumentDraft draft(DocumentId id, String type, String content) {
-        try {
-            return center.validate(
-                    type.isEmpty() ? ContentType.fromDocumentName(id.name()) : ContentType.fromName(type), content);
-        } catch (ConfigException | LimitExceededException e) {
-            if (e instanceof LimitExceededException exceeded && exceeded.isTemporary()) {
-                throw e;
-            }
-            return DocumentDraft.of(ContentType.TEXT, content);
-        }
+        return DocumentDraft.unchecked(
+                type.isEmpty()
+                        ? ContentType.fromDocumentName(id.name())
+                        : ContentType.find(type).orElse(ContentType.TEXT),
+                content);
     }
 
     /** Removes a document, or only its gray release for a tag. A missing one is not an error. */

@@ -18,6 +18,7 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.configcenter.ConfigException;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
     static final String JSON = WebResponse.JSON + ";charset=UTF-8";
 
     private static final int MAX_ERROR_CHARACTERS = 1_000;
+    private static final Set<String> PUBLISHING_PATHS = Set.of("/v1/cs/configs", "/v2/cs/config");
 
     /** What a client needs to start with its configuration. None of these routes writes. */
     private static final Set<String> WITH_STALE_READS = Set.of(
@@ -55,6 +57,9 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
                                 .withToken(NacosHttpApi::findToken));
         if (WITH_STALE_READS.contains(method + " " + path)) {
             table = table.withStaleReads(access.replica().staleReads().defaultMaxAge());
+}
+        if (method.equals("POST") && PUBLISHING_PATHS.contains(path)) {
+            table = table.forDocuments();
         }
         WebHandler webHandler = request -> NacosAccess.parse(
                         request.body().plain().length,

@@ -86,6 +86,8 @@ final class NacosRpcs {
                 empty,
                 empty,
                 (caller, payload, reply) -> handleUnary(passwords, caller, payload, reply));
+        rpcs.setMaxRequestBytes(
+                "Request/request", access.replica().documentSizes().requestBytes());
         rpcs.streaming("BiRequestStream/requestBiStream", empty, empty, ClientStream::new);
     }
 

@@ -54,14 +54,14 @@ public final class ConfigRoutes {
         add(routes, "GET", ROOT + "/events", this::events);
         add(routes, "GET", DOCUMENTS, this::list);
         add(routes, "GET", DOCUMENT, this::read);
-        add(routes, "PUT", DOCUMENT, this::publish);
+        add(routes.forDocuments(), "PUT", DOCUMENT, this::publish);
         add(routes, "DELETE", DOCUMENT, configRequest -> changeResponse(center.delete(configRequest.edit())));
         add(routes, "GET", DOCUMENT + "/events", this::events);
         add(routes, "GET", DOCUMENT + "/history", this::history);
         add(routes, "GET", DOCUMENT + "/history/{version}", this::version);
         add(routes, "GET", DOCUMENT + "/diff", this::diff);
         add(routes, "POST", DOCUMENT + "/rollback", this::rollback);
-        add(routes, "PUT", GRAY, this::releaseGray);
+        add(routes.forDocuments(), "PUT", GRAY, this::releaseGray);
         add(routes, "DELETE", GRAY, configRequest -> changeResponse(center.withdrawGray(configRequest.edit())));
         add(
                 routes,

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
+import io.fairlead.server.adapter.shared.ConfigRequest;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -15,6 +16,7 @@ import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.CostlyWork;
+import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.EditRequest;
 import io.fairlead.server.service.registry.Instance;
@@ -47,10 +49,12 @@ public final class ReleaseRoutes {
 
     /** Adds the route. */
     public void addTo(WebRoutes routes) {
-        routes.add(
-                "POST",
-                RegistryRoutes.ROOT + "/releases",
-                ConfigErrors.withErrorMapping(request -> bodies.parse(request, body -> release(request, body))));
+        routes.forDocuments()
+                .add(
+                        "POST",
+                        RegistryRoutes.ROOT + "/releases",
+                        ConfigErrors.withErrorMapping(
+                                request -> bodies.parse(request, body -> release(request, body))));
     }
 
     private CompletionStage<WebResponse> release(WebRequest request, ObjectNode body) {
@@ -65,6 +69,7 @@ public final class ReleaseRoutes {
         List<Release.InstanceUpdate> instances =
                 instanceNodes.stream().map(ReleaseRoutes::parseInstanceUpdate).toList();
         Caller caller = request.caller();
+        boolean validates = new ConfigRequest(request).validates();
         return center.authorizeEdits(
                         caller,
                         documents.stream().map(ReleaseRoutes::documentId).toList())
@@ -74,7 +79,7 @@ public final class ReleaseRoutes {
                 .thenCompose(allowed -> CostlyWork.run(
                         request.body().plain().length,
                         () -> documents.stream()
-                                .map(one -> parseDocumentUpdate(caller, reason, one))
+                                .map(one -> parseDocumentUpdate(caller, reason, one, validates))
                                 .toList()))
                 .thenCompose(updates -> releases.apply(caller, new Release(reason, instances, updates)))
                 .handle((result, failure) -> {
@@ -152,16 +157,22 @@ public final class ReleaseRoutes {
                 text(one, "name", ""));
     }
 
-    private Release.DocumentUpdate parseDocumentUpdate(Caller caller, String reason, ObjectNode one) {
+    private Release.DocumentUpdate parseDocumentUpdate(
+            Caller caller, String reason, ObjectNode one, boolean validates) {
         DocumentId id = documentId(one);
         String content = text(one, "content", "");
-        center.checkLength(content.length());
+        if (one.path("content").isContainerNode() || one.path("content").isNull()) {
+            throw new WebException(
+                    400, "'content' of " + id.name() + " must be a string with the text of the document");
+        }
+        center.checkLength(content);
         ContentType type = one.has("type")
                 ? ContentType.fromName(one.get("type").asText())
                 : ContentType.fromDocumentName(id.name());
         OptionalLong expectedVersion =
                 one.has("known") ? OptionalLong.of(one.get("known").asLong()) : OptionalLong.empty();
         return new Release.DocumentUpdate(
-                new EditRequest(caller, id, reason, expectedVersion), center.validate(type, content));
+                new EditRequest(caller, id, reason, expectedVersion),
+                validates ? center.validate(type, content) : DocumentDraft.unchecked(type, content));
     }
 }

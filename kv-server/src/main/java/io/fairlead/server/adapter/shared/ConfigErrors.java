@@ -27,9 +27,11 @@ public final class ConfigErrors {
         }
         if (cause instanceof ReplicaException known && known.reason() == ReplicaException.Reason.TOO_LARGE) {
             ConfigLimits.DOCUMENT.count();
-            // The content is stored twice, so a body below the limit can still be too large.
+            // Each document has passed its own limit, but the write holds several copies.
             return WebErrors.of(
-                    413, "document too large (it is stored twice, once for its history): " + known.getMessage());
+                    413,
+                    "the change is too large with its copies for the history and the canary release: "
+                            + known.getMessage());
         }
         return WebErrors.of(failure);
     }

@@ -96,9 +96,22 @@ public record ConfigRequest(WebRequest request) {
         ContentType type = query("type")
                 .map(ContentType::fromName)
                 .orElseGet(() -> ContentType.fromDocumentName(documentId().name()));
+        if (header("content-type").orElse("").startsWith("multipart/form-data")) {
+            throw new WebException(
+                    415, "the body is a multipart form; send the file itself, for example with curl -T FILE");
+        }
         Matcher charset = CHARSET.matcher(header("content-type").orElse(""));
         String declared = charset.find() ? charset.group(1) : "";
-        return center.draft(request.caller(), documentId(), type, request.body().plain(), declared);
+        return center.draft(request.caller(), documentId(), type, request.body().plain(), declared, validates());
+    }
+
+    /** Whether the syntax of documents is checked; {@code validate=false} skips that. */
+    public boolean validates() {
+        String value = query("validate").orElse("true");
+        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+            throw new WebException(400, "validate must be true or false, not '" + value + "'");
+        }
+        return Boolean.parseBoolean(value);
     }
 
     public GrayRule grayRule() {

@@ -2,11 +2,12 @@ package io.fairlead.server.api.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.URLDecoder;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class FormFields implements RequestFields {
     private static final int MAX_FIELDS = 1000;
     private static final Pattern BOUNDARY = Pattern.compile("boundary=\"?([^\";]{1,70})");
-    private static final Pattern CHARSET = Pattern.compile("(?i)charset=\"?([\\w-]+)");
+    private static final Pattern CHARSET = Pattern.compile("(?i)charset=\"?([\\w-]{1,40})");
     private static final Pattern NAME = Pattern.compile("[; ]name=\"([^\"]*)\"");
 
     private final List<Map.Entry<String, String>> fields;
@@ -33,31 +34,34 @@ public final class FormFields implements RequestFields {
         byte[] body = request.body().plain();
         Matcher boundary = BOUNDARY.matcher(type);
         if (boundary.find()) {
-            parseMultipart(new String(body, StandardCharsets.ISO_8859_1), "--" + boundary.group(1));
-        } else if (type.contains("x-www-form-urlencoded")) {
-            parseUrlEncoded(body, type);
+            parseMultipart(
+                    new String(body, StandardCharsets.ISO_8859_1), "--" + boundary.group(1), charsetIn(type, UTF_8));
+        } else if (type.toLowerCase(Locale.ROOT).contains("x-www-form-urlencoded")) {
+            fields.addAll(UrlEncoding.parse(body, charsetIn(type, UTF_8), "form"));
         }
     }
 
-    private void parseUrlEncoded(byte[] body, String type) {
+    private static Charset charsetIn(String headers, Charset fallback) {
+        Matcher named = CHARSET.matcher(headers);
         try {
-            Matcher named = CHARSET.matcher(type);
-            Charset charset = named.find() ? Charset.forName(named.group(1)) : UTF_8;
-            for (String pair : new String(body, charset).split("&", MAX_FIELDS)) {
-                String[] parts = pair.split("=", 2);
-                if (!pair.isEmpty()) {
-                    fields.add(Map.entry(
-                            URLDecoder.decode(parts[0], charset),
-                            parts.length == 1 ? "" : URLDecoder.decode(parts[1], charset)));
-                }
-            }
+            return named.find() ? Charset.forName(named.group(1)) : fallback;
         } catch (IllegalArgumentException e) {
-            throw new WebException(400, "invalid form encoding: use a known charset, and write a literal % as %25");
+            throw new WebException(400, "invalid form encoding: unknown charset '" + named.group(1) + "'");
         }
     }
 
-    private void parseMultipart(String body, String boundary) {
-        for (String part : ("\r\n" + body).split(Pattern.quote("\r\n" + boundary), MAX_FIELDS)) {
+    static void checkCount(int count) {
+        if (count > MAX_FIELDS) {
+            throw new WebException(
+                    400, "the request has more than " + MAX_FIELDS + " fields; write a literal & as %26");
+        }
+    }
+
+    private void parseMultipart(String body, String boundary, Charset charset) {
+        // There is also a piece before the first part and one after the last.
+        String[] parts = ("\r\n" + body).split(Pattern.quote("\r\n" + boundary), MAX_FIELDS + 3);
+        checkCount(parts.length - 2);
+        for (String part : parts) {
             String[] halves = part.split("\r\n\r\n", 2);
             Matcher name = NAME.matcher(halves[0]);
             if (halves.length == 2 && name.find()) {
@@ -65,7 +69,10 @@ public final class FormFields implements RequestFields {
                 if (halves[0].contains("filename=")) {
                     file = content;
                 } else {
-                    fields.add(Map.entry(name.group(1), new String(content, UTF_8)));
+                    fields.add(Map.entry(
+                            name.group(1),
+                            UrlEncoding.toText(
+                                    ByteBuffer.wrap(content), charsetIn(halves[0], charset), "form", name.group(1))));
                 }
             }
         }

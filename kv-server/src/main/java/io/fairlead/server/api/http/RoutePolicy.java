@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param errors turns a failure into a response in the protocol's own form; also used for the handler's failures
  * @param token finds a token in the query (first) or the headers where the protocol has its own place for one; else null
  * @param maxStaleness finds in the query how old the data may be when no quorum is reachable; zero for consistent reads
+ * @param carriesDocuments whether the body may be as large as configuration documents need
  */
 public record RoutePolicy(
         Access access,
         Function<Throwable, WebResponse> errors,
         BiFunction<RequestFields, RequestFields, @Nullable String> token,
-        Function<RequestFields, Duration> maxStaleness) {
+        Function<RequestFields, Duration> maxStaleness, boolean carriesDocuments) {
     /** The policy of the native API, and of every route that states no other. */
-    public static final RoutePolicy DEFAULT = new RoutePolicy(Access.USERS, WebErrors::of, (query, headers) -> null, query -> Duration.ZERO);
+    public static final RoutePolicy DEFAULT = new RoutePolicy(Access.USERS, WebErrors::of, (query, headers) -> null, query -> Duration.ZERO, false);
 
     /** Who may call a route when authentication is enabled. The handler still checks permissions. */
     public enum Access {
@@ -36,17 +37,17 @@ public record RoutePolicy(
 
     /** Returns a copy with another access rule. */
     public RoutePolicy withAccess(Access newAccess) {
-        return new RoutePolicy(newAccess, errors, token, maxStaleness);
+        return new RoutePolicy(newAccess, errors, token, maxStaleness, carriesDocuments);
     }
 
     /** Returns a copy with another form of errors. */
     public RoutePolicy withErrors(Function<Throwable, WebResponse> newErrors) {
-        return new RoutePolicy(access, newErrors, token, maxStaleness);
+        return new RoutePolicy(access, newErrors, token, maxStaleness, carriesDocuments);
     }
 
     /** Returns a copy that also looks for a token in the query and the headers. */
     public RoutePolicy withToken(BiFunction<RequestFields, RequestFields, @Nullable String> newToken) {
-        return new RoutePolicy(access, errors, newToken, maxStaleness);
+        return new RoutePolicy(access, errors, newToken, maxStaleness, carriesDocuments);
     }
 
     /**
@@ -55,6 +56,11 @@ public record RoutePolicy(
      * @param defaultMaxAge applies to requests without that parameter
      */
     public RoutePolicy withStaleReads(Duration defaultMaxAge) {
-        return new RoutePolicy(access, errors, token, query -> StaleParameter.maxAge(query, defaultMaxAge));
+        return new RoutePolicy(access, errors, token, query -> StaleParameter.maxAge(query, defaultMaxAge), carriesDocuments);
+    }
+
+    /** Returns a copy for a route whose body carries configuration documents. */
+    public RoutePolicy withDocuments() {
+        return new RoutePolicy(access, errors, token, maxStaleness, true);
     }
 }

@@ -2,8 +2,6 @@ package io.fairlead.server.api.http;
 
 import java.time.Duration;
 import io.fairlead.server.replica.Protocol;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -102,6 +100,11 @@ public final class WebRoutes {
     /** Returns a view of this table that adds routes {@linkplain RoutePolicy#withStaleReads with stale reads}. */
     public WebRoutes withStaleReads(Duration defaultMaxAge) {
         return with(policy.withStaleReads(defaultMaxAge));
+}
+
+    /** Returns a view of this table that adds routes whose bodies carry configuration documents. */
+    public WebRoutes forDocuments() {
+        return with(policy.withDocuments());
     }
 
     /** Adds a route. The first matching route wins, except that wildcard routes are tried last. */
@@ -146,7 +149,8 @@ public final class WebRoutes {
         return wildcardRoutes.stream()
                 .filter(wildcard -> wildcard.route.method.equals(effectiveMethod) && wildcard.matches(path))
                 .findFirst()
-                .map(wildcard -> new Match(wildcard.route, Map.of(wildcard.name, decode(wildcard.rest(path)))));
+                .map(wildcard ->
+                        new Match(wildcard.route, Map.of(wildcard.name, UrlEncoding.decodePath(wildcard.rest(path)))));
     }
 
     /** Returns the HTTP methods that are allowed for a path. */
@@ -194,19 +198,9 @@ public final class WebRoutes {
         for (int i = 0; i < parts.size(); i++) {
             String name = template.get(i);
             if (isParameter(name)) {
-                parameters.put(name.substring(1, name.length() - 1), decode(parts.get(i)));
+                parameters.put(name.substring(1, name.length() - 1), UrlEncoding.decodePath(parts.get(i)));
             }
         }
         return parameters;
-    }
-
-    private static String decode(String part) {
-        try {
-            // A plus sign means a space only in a query, not in a path.
-            return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            throw new WebException(
-                    400, "invalid path encoding (% must be followed by two hexadecimal digits): " + part);
-        }
     }
 }

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Stores configuration documents with their version history. Each change is one compare-and-swap transaction: if two
@@ -61,44 +60,57 @@ public final class ConfigCenter {
     }
 
     /** Rejects content that is too long to be published. Call it before the content is parsed. */
-    public void checkLength(long characters) {
-        if (characters > replica.maxRequestBytes() / 2) {
+    public void checkLength(long bytes) {
+        int max = replica.documentSizes().contentBytes();
+        if (bytes > max) {
             throw ConfigLimits.DOCUMENT.tooLarge(
-                    "half of " + replica.maxRequestBytes() + " bytes (--max-request-bytes);"
-                            + " document too large (it is stored twice, once for its history)");
+                    max + " bytes; document too large: split it, or raise --max-request-bytes");
         }
+    }
+
+    /** Like {@link #checkLength(long)}, for the size of a text in UTF-8. */
+    public void checkLength(String content) {
+        checkLength(content.length()
+                + content.chars()
+                        .mapToLong(c -> c < 0x80 ? 0 : c < 0x800 || Character.isSurrogate((char) c) ? 1 : 2)
+                        .sum());
     }
 
     /**
      * Decodes and validates an uploaded file on a worker pool, after checking the caller's permission and the size.
      *
      * @param charset the charset that the sender declared; empty if none
+     * @param validates false to skip the syntax check
      */
     public CompletionStage<DocumentDraft> draft(
-            Caller caller, DocumentId id, ContentType type, byte[] file, String charset) {
+            Caller caller, DocumentId id, ContentType type, byte[] file, String charset, boolean validates) {
         return authorizeEdits(caller, List.of(id)).thenCompose(allowed -> {
             checkLength(file.length / 2); // UTF-16 shrinks to half when it is stored.
             return CostlyWork.run(file.length, () -> {
                 DecodedText decoded = DecodedText.read(file, charset);
-                checkLength(decoded.text().length());
-                return withParserMemory(type, decoded.text(), () -> DocumentDraft.of(type, decoded));
+                checkLength(decoded.text());
+                DocumentDraft draft = DocumentDraft.unchecked(type, decoded);
+                return validates ? validate(draft) : draft;
             });
         });
     }
 
     /** Like {@link DocumentDraft#of}, within the memory budget. Slow for large content. */
     public DocumentDraft validate(ContentType type, String content) {
-        return withParserMemory(type, content, () -> DocumentDraft.of(type, content));
+        return validate(DocumentDraft.unchecked(type, content));
     }
 
-    private DocumentDraft withParserMemory(ContentType type, String content, Supplier<DocumentDraft> parser) {
+    private DocumentDraft validate(DocumentDraft draft) {
         try (MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES)) {
-            long bytes = SyntaxValidator.treeBytes(type, content);
+            long bytes = SyntaxValidator.treeBytes(draft.type(), draft.content());
             if (bytes > MemoryBudget.SMALL_BYTES) {
                 // A small heap accepts the same documents, when it has nothing else to do.
                 account.reserve(Math.min(bytes, replica.memory().maxBytes() / 2));
             }
-            return parser.get();
+            return draft.checked();
+        } catch (ConfigException e) {
+            throw ConfigException.invalid(e.getMessage()
+                    + ". If your application reads it, skip this check with validate=false (kvctl: --no-validate)");
         }
     }
 

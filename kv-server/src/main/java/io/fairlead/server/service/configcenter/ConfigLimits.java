@@ -11,7 +11,7 @@ public final class ConfigLimits {
     public static final Limit DOCUMENT = GROUP.variable(
             "config_document_bytes",
             "Size of a document",
-            "Slightly less than half of `--max-request-bytes`, so just under 768 KiB by default",
+            "2.5 MiB by default: 5/3 of `--max-request-bytes`, at most 8 MiB",
             "");
     static final Limit NAME =
             GROUP.number("config_name_characters", "Length of a namespace, group or document name", 256, "characters");

@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The format of a document's content. */
@@ -52,21 +53,20 @@ public enum ContentType {
      * @throws ConfigException if there is none
      */
     public static ContentType fromName(String name) {
-        String wanted = name.toLowerCase(Locale.ROOT);
-        return Arrays.stream(values())
-                .filter(type -> type.hasName(wanted))
-                .findFirst()
+        return find(name)
                 .orElseThrow(() -> ConfigException.invalid("unknown document type '" + name + "': must be one of "
                         + Arrays.stream(values()).map(ContentType::label).collect(Collectors.joining(", "))));
     }
 
     /** Returns the type for the extension of a document name; {@link #TEXT} if the extension is unknown. */
     public static ContentType fromDocumentName(String documentName) {
-        String extension =
-                documentName.substring(documentName.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
-        return Arrays.stream(values())
-                .filter(type -> type.hasName(extension))
-                .findFirst()
-                .orElse(TEXT);
+        int dot = documentName.lastIndexOf('.');
+        return dot < 0 ? TEXT : find(documentName.substring(dot + 1)).orElse(TEXT);
+    }
+
+    /** Returns the type with this label or extension, in any case. */
+    public static Optional<ContentType> find(String name) {
+        String wanted = name.toLowerCase(Locale.ROOT);
+        return Arrays.stream(values()).filter(type -> type.hasName(wanted)).findFirst();
     }
 }

@@ -15,8 +15,11 @@ import java.util.Optional;
  * @param text the text without a byte order mark
  * @param charset the original charset
  */
-record DecodedText(String text, Charset charset) {
+public record DecodedText(String text, Charset charset) {
     private static final char BOM = '\uFEFF';
+
+    static final String REMEDY = "Save the file as UTF-8, or specify its charset, for example with the header"
+            + " 'Content-Type: text/plain; charset=GBK' (kvctl: --charset GBK)";
 
     /** The DOS end-of-file marker, which some old editors append. */
     private static final String DOS_EOF = "\u001A";
@@ -28,7 +31,7 @@ record DecodedText(String text, Charset charset) {
      * @param declared the charset that the sender declared; empty if none
      * @throws ConfigException if the file is not text; the message gives the position
      */
-    static DecodedText read(byte[] file, String declared) {
+    public static DecodedText read(byte[] file, String declared) {
         Optional<Charset> bomCharset = charsetFromBom(file);
         if (bomCharset.isPresent()) {
             return decode(file, bomCharset.get(), "indicated by the byte order mark");
@@ -49,6 +52,9 @@ record DecodedText(String text, Charset charset) {
         if (startsWith(file, 0xEF, 0xBB, 0xBF)) {
             return Optional.of(StandardCharsets.UTF_8);
         }
+        if (startsWith(file, 0xFF, 0xFE, 0, 0) || startsWith(file, 0, 0, 0xFE, 0xFF)) {
+            return Optional.of(Charset.forName("UTF-32"));
+        }
         if (startsWith(file, 0xFF, 0xFE)) {
             return Optional.of(StandardCharsets.UTF_16LE);
         }
@@ -66,7 +72,9 @@ record DecodedText(String text, Charset charset) {
 
     private static Charset charsetByName(String name) {
         try {
-            return Charset.forName(name);
+            Charset charset = Charset.forName(name);
+            // Files that are called GB2312 often use its extension GBK, and browsers read them so.
+            return charset.name().equals("GB2312") ? Charset.forName("GBK") : charset;
         } catch (IllegalArgumentException e) {
             throw ConfigException.invalid(
                     "unknown charset '" + name + "': specify another one, such as UTF-8, or omit it");
@@ -92,14 +100,21 @@ record DecodedText(String text, Charset charset) {
         }
         if (result.isError()) {
             throw ConfigException.invalid("the content is not valid " + charset.name() + " (charset " + charsetSource
-                    + "): cannot decode byte " + (in.position() + 1) + ". Save the file as UTF-8, or specify"
-                    + " its charset in the Content-Type header");
+                    + "): cannot decode byte " + (in.position() + 1) + ". " + REMEDY);
         }
-        String text = out.flip().toString();
-        int start = !text.isEmpty() && text.charAt(0) == BOM ? 1 : 0;
-        text = text.substring(start, text.length() - (text.endsWith(DOS_EOF) ? 1 : 0));
+        String text = withoutBom(out.flip().toString());
+        text = text.substring(0, text.length() - (text.endsWith(DOS_EOF) ? 1 : 0));
         rejectControlCharacters(text);
         return new DecodedText(text, charset);
+    }
+
+    /** A tool that adds a byte order mark does not always notice the one that is there. */
+    static String withoutBom(String text) {
+        int start = 0;
+        while (start < text.length() && text.charAt(start) == BOM) {
+            start++;
+        }
+        return text.substring(start);
     }
 
     private static void rejectControlCharacters(String text) {

@@ -3,7 +3,7 @@ package io.fairlead.server.service.configcenter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Content that has passed the syntax check of its type and can be published. */
+/** Content that can be published. */
 public final class DocumentDraft {
     private final ContentType type;
     private final String content;
@@ -11,9 +11,8 @@ public final class DocumentDraft {
 
     private DocumentDraft(ContentType type, String content, Charset charset) {
         this.type = type;
-        this.content = content;
+        this.content = DecodedText.withoutBom(content);
         this.charset = charset;
-        SyntaxValidator.check(type, content);
     }
 
     /**
@@ -22,7 +21,21 @@ public final class DocumentDraft {
      * @throws ConfigException if it is not valid for {@code type}
      */
     public static DocumentDraft of(ContentType type, String content) {
+        return unchecked(type, content).checked();
+    }
+
+    /** Accepts content without a syntax check. */
+    public static DocumentDraft unchecked(ContentType type, String content) {
         return new DocumentDraft(type, content, StandardCharsets.UTF_8);
+    }
+
+    static DocumentDraft unchecked(ContentType type, DecodedText decoded) {
+        return new DocumentDraft(type, decoded.text(), decoded.charset());
+    }
+
+    DocumentDraft checked() {
+        SyntaxValidator.check(type, content);
+        return this;
     }
 
     /**
@@ -32,11 +45,7 @@ public final class DocumentDraft {
      * @throws ConfigException if the file is not text, or not valid for {@code type}
      */
     public static DocumentDraft ofFile(ContentType type, byte[] file, String charset) {
-        return of(type, DecodedText.read(file, charset));
-    }
-
-    static DocumentDraft of(ContentType type, DecodedText decoded) {
-        return new DocumentDraft(type, decoded.text(), decoded.charset());
+        return unchecked(type, DecodedText.read(file, charset)).checked();
     }
 
     /** The format of the content. */

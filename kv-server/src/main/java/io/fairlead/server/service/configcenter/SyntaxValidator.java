@@ -4,10 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlFactory;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +21,14 @@ final class SyntaxValidator {
             Pattern.compile("(?m)^(?![ \\t\\f]*[#!]).*?(?<!\\\\)(?:\\\\\\\\)*+(\\\\u(?![0-9a-fA-F]{4}))");
 
     /** Does not keep field names for later calls, because clients choose them. */
-    private static final JsonFactory STRICT_JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+    private static final JsonFactory JSON_FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
 
     private static final JsonFactory TOML = new TomlFactory();
+
+    /** TOML allows a small t and z in a time, but the parser does not. */
+    private static final Pattern TOML_TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[Tt ]\\d\\d:[\\d:.]++z?");
 
     private static final int TOML_NODE_BYTES = 200;
 
@@ -52,12 +56,15 @@ final class SyntaxValidator {
             throw syntaxError(
                     ContentType.JSON, TextPosition.format(1, 1), "the document is empty; use {} for an empty object");
         }
-        parse(ContentType.JSON, STRICT_JSON, text);
+        parse(ContentType.JSON, JSON_FACTORY, text);
     }
 
     private static void checkToml(String text) {
         ConfigLimits.TOML_SEPARATORS.check(maxTomlNodes(text));
-        parse(ContentType.TOML, TOML, text);
+        parse(
+                ContentType.TOML,
+                TOML,
+                TOML_TIME.matcher(text).replaceAll(time -> time.group().toUpperCase(Locale.ROOT)));
     }
 
     /** The TOML parser builds a tree, with at most one node for each of these characters. */
@@ -87,19 +94,38 @@ final class SyntaxValidator {
             throw syntaxError(
                     type,
                     at == null ? "unknown position" : TextPosition.format(at.getLineNr(), at.getColumnNr()),
-                    e.getOriginalMessage());
+                    e.getOriginalMessage().equals("Unknown token")
+                            ? "unexpected text; expected KEY = VALUE or [TABLE], with strings in quotes"
+                            : e.getOriginalMessage());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private static void checkProperties(String text) {
-        Matcher bad = BAD_ESCAPE.matcher(text);
-        if (bad.find()) {
+        if (!text.contains("\\u")) {
+            return;
+        }
+        try {
+            new DiscardedProperties().load(new StringReader(text));
+        } catch (IllegalArgumentException e) {
+            Matcher bad = BAD_ESCAPE.matcher(text);
             throw syntaxError(
                     ContentType.PROPERTIES,
-                    TextPosition.formatIndex(text, bad.start(1)),
+                    bad.find() ? TextPosition.formatIndex(text, bad.start(1)) : "unknown position",
                     "expected four hexadecimal digits after \\u; write a literal backslash as \\\\");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Lets the JDK's parser decide, without the memory for its result. */
+    private static final class DiscardedProperties extends Properties {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public synchronized @Nullable Object put(Object key, Object value) {
+            return null;
         }
     }
 

@@ -4,8 +4,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -14,8 +15,10 @@ import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.nodes.NodeId;
+import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Checks the syntax of YAML, and what its aliases and merge keys would expand to, without building a tree. Tags are not
@@ -23,6 +26,12 @@ import org.yaml.snakeyaml.reader.StreamReader;
  */
 public final class YamlValidator {
     private static final String MERGE = "<<";
+
+    private static final Pattern RESERVED = Pattern.compile("found character '([@`%])");
+    private static final Resolver RESOLVER = new Resolver();
+
+    /** No standard tag is longer. */
+    private static final int FREE_TAG_LENGTH = 32;
 
     /** Stands for an anchor whose value has not ended yet. */
     private static final Size OPEN = new Size(0, 0, 0);
@@ -37,7 +46,7 @@ public final class YamlValidator {
     private record Size(long values, long characters, int depth) {}
 
     private YamlValidator(String text, boolean rejectsDuplicateKeys) {
-        this.parser = new ParserImpl(new StreamReader(text), new LoaderOptions());
+        this.parser = YamlText.parser(text);
         this.rejectsDuplicateKeys = rejectsDuplicateKeys;
     }
 
@@ -48,14 +57,29 @@ public final class YamlValidator {
 
     /** Checks new content. Duplicate keys are rejected, as the parsers of many applications do. */
     static void check(String text) {
+        check(text, true);
+    }
+
+    /** Like {@link #checkLimits}, but a syntax error is a {@link ConfigException} that gives its position. */
+    public static void check(String text, boolean rejectsDuplicateKeys) {
         try {
-            new YamlValidator(text, true).readParts();
+            new YamlValidator(text, rejectsDuplicateKeys).readParts();
         } catch (MarkedYAMLException e) {
-            throw SyntaxValidator.syntaxError(
-                    ContentType.YAML, position(e.getProblemMark()), e.getProblem() + context(e));
+            throw SyntaxValidator.syntaxError(ContentType.YAML, position(e.getProblemMark()), explain(e));
         } catch (YAMLException e) {
             throw ConfigException.invalid("invalid yaml: " + e.getMessage());
         }
+    }
+
+    /** The parser's message for a character that YAML reserves is about indentation. */
+    private static String explain(MarkedYAMLException failure) {
+        Matcher reserved = RESERVED.matcher(failure.getProblem());
+        return reserved.lookingAt()
+                ? "a value that starts with " + reserved.group(1) + " must be in quotes"
+                        + (reserved.group(1).equals("@")
+                                ? "; a Maven placeholder such as @project.version@ is not filled in"
+                                : "")
+                : failure.getProblem() + context(failure);
     }
 
     /** Names the construct being parsed and its start, because an unclosed one is detected only at the end of input. */
@@ -114,7 +138,7 @@ public final class YamlValidator {
                     && rejectsDuplicateKeys
                     && parser.peekEvent() instanceof ScalarEvent key
                     && !key.getValue().equals(MERGE)
-                    && !keys.add(key.getValue())) {
+                    && !keys.add(identity(key))) {
                 throw error(key, "duplicate key '" + key.getValue() + "'");
             }
             // A merge key puts the entries of its value at its own level.
@@ -136,6 +160,13 @@ public final class YamlValidator {
         return size;
     }
 
+    /** The number 1 and the string "1" are different keys. */
+    private static String identity(ScalarEvent key) {
+        boolean isString = !key.isPlain()
+                || RESOLVER.resolve(NodeId.scalar, key.getValue(), true).equals(Tag.STR);
+        return (isString ? "'" : " ") + key.getValue();
+    }
+
     private Size expandAlias(NodeEvent alias, int depth) {
         Size size = anchors.get(alias.getAnchor());
         if (size == null) {
@@ -154,7 +185,7 @@ public final class YamlValidator {
 
     /** A short tag handle can stand for a long prefix. */
     private void addTag(@Nullable String tag) {
-        addedCharacters += tag == null ? 0 : tag.length();
+        addedCharacters += tag == null ? 0 : Math.max(0, tag.length() - FREE_TAG_LENGTH);
         ConfigLimits.ALIAS_CHARACTERS.check(addedCharacters);
     }
 

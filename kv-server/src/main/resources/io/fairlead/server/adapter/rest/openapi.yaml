@@ -479,6 +479,8 @@ paths:
       description: >-
         Sets overrides on instances and publishes documents at one revision. Either all changes are applied
         or none is.
+      parameters:
+        - $ref: '#/components/parameters/validate'
       requestBody:
         description: The changes to apply.
         content:
@@ -614,6 +616,7 @@ paths:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/type'
+        - $ref: '#/components/parameters/validate'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/expected'
       requestBody:
@@ -638,7 +641,7 @@ paths:
           description: The current version is not `known`. Nothing was changed.
         '413':
           description: >-
-            The document is too large. It is stored twice, so the limit is about half of `--max-request-bytes`.
+            The document is too large. The limit is 2.5 MiB by default.
         default:
           $ref: '#/components/responses/Problem'
     delete:
@@ -820,6 +823,7 @@ paths:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/type'
+        - $ref: '#/components/parameters/validate'
         - $ref: '#/components/parameters/comment'
         - $ref: '#/components/parameters/grayLabel'
         - $ref: '#/components/parameters/address'
@@ -1432,6 +1436,12 @@ components:
         of the name indicates, or else `text`.
       schema:
         type: string
+    validate:
+      name: validate
+      in: query
+      description: "`false` skips the syntax check of the content. Default: `true`."
+      schema:
+        type: boolean
     comment:
       name: comment
       in: query

@@ -1,0 +1,100 @@
+package io.fairlead.server.api.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Decodes paths, queries and forms. The decoders of the JDK and of Netty replace invalid bytes without an error, and
+ * Netty's ends a value at a semicolon.
+ */
+public final class UrlEncoding {
+    /** Any other name may be a part of a secret whose ampersand was not escaped. */
+    private static final Pattern QUOTABLE_NAME = Pattern.compile("[\\w.-]{1,64}");
+
+    private UrlEncoding() {}
+
+    /** Parses a query as the transport received it. Throws a {@link WebException} if it is malformed. */
+    public static List<Map.Entry<String, String>> parseQuery(String query) {
+        return parse(bytesOf(query), UTF_8, "query");
+    }
+
+    /** Decodes a part of a path, where a plus sign is not a space. Throws a {@link WebException} if it is malformed. */
+    public static String decodePath(String part) {
+        byte[] bytes = bytesOf(part.replace("+", "%2B"));
+        return decode(bytes, 0, bytes.length, UTF_8, "path", "");
+    }
+
+    /** The transport makes one character of each byte, also of those that a client such as curl has not escaped. */
+    private static byte[] bytesOf(String target) {
+        return target.getBytes(ISO_8859_1);
+    }
+
+    /** Parses fields that only ampersands separate. {@code place} is "query" or "form". */
+    static List<Map.Entry<String, String>> parse(byte[] bytes, Charset charset, String place) {
+        List<Map.Entry<String, String>> fields = new ArrayList<>();
+        for (int start = 0; start < bytes.length; ) {
+            int end = indexOf(bytes, '&', start, bytes.length);
+            if (end > start) {
+                FormFields.checkCount(fields.size() + 1);
+                int equals = indexOf(bytes, '=', start, end);
+                String name = decode(bytes, start, equals, charset, place, "");
+                fields.add(Map.entry(name, decode(bytes, Math.min(equals + 1, end), end, charset, place, name)));
+            }
+            start = end + 1;
+        }
+        return fields;
+    }
+
+    private static int indexOf(byte[] bytes, char wanted, int from, int to) {
+        int index = from;
+        while (index < to && bytes[index] != wanted) {
+            index++;
+        }
+        return index;
+    }
+
+    private static String decode(byte[] bytes, int from, int to, Charset charset, String place, String name) {
+        ByteBuffer plain = ByteBuffer.allocate(to - from);
+        int i = from;
+        while (i < to) {
+            if (bytes[i] != '%') {
+                plain.put(bytes[i] == '+' ? (byte) ' ' : bytes[i]);
+                i++;
+            } else if (i + 2 < to && HexFormat.isHexDigit(bytes[i + 1]) && HexFormat.isHexDigit(bytes[i + 2])) {
+                plain.put((byte) (HexFormat.fromHexDigit(bytes[i + 1]) << 4 | HexFormat.fromHexDigit(bytes[i + 2])));
+                i += 3;
+            } else {
+                throw invalid(place, name, "% must be followed by two hexadecimal digits; write a literal % as %25");
+            }
+        }
+        return toText(plain.flip(), charset, place, name);
+    }
+
+    static String toText(ByteBuffer bytes, Charset charset, String place, String name) {
+        try {
+            return charset.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException e) {
+            throw invalid(
+                    place,
+                    name,
+                    "the text is not valid " + charset.name() + "; convert it to UTF-8"
+                            + (place.equals("form")
+                                    ? ", or name its charset in the Content-Type header, for example charset=GBK"
+                                    : ""));
+        }
+    }
+
+    private static WebException invalid(String place, String name, String problem) {
+        String field = QUOTABLE_NAME.matcher(name).matches() ? " in '" + name + "'" : "";
+        return new WebException(400, "invalid " + place + " encoding" + field + ": " + problem);
+    }
+}

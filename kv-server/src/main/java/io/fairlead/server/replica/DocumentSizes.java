@@ -1,0 +1,51 @@
+package io.fairlead.server.replica;
+
+import com.google.protobuf.MessageLite;
+import io.fairlead.kv.limit.DefaultLimit;
+import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.TxnRequest;
+
+/**
+ * The size limits of configuration documents. They follow {@code --max-request-bytes}, but are higher: its default is
+ * etcd's, and users of Nacos and Spring have larger documents.
+ *
+ * @param maxRequestBytes the value of {@code --max-request-bytes}
+ */
+public record DocumentSizes(int maxRequestBytes) {
+    private static final int MAX_WRITE_BYTES = 16 << 20;
+    private static final int OTHER_FIELDS_BYTES = 512 << 10;
+
+    /** {@return the maximum size of a document, in UTF-8} */
+    public int contentBytes() {
+        return (int) Math.min(MAX_WRITE_BYTES / 2, maxRequestBytes * 5L / 3);
+    }
+
+    /** {@return the maximum size of a request with documents; a form needs up to three bytes for each of theirs} */
+    public int requestBytes() {
+        return 3 * contentBytes() + OTHER_FIELDS_BYTES;
+    }
+
+    /**
+     * {@return the maximum size of a write of documents} It holds the current version, the canary release and an entry
+     * of the history, and JSON's escapes can double each of them.
+     */
+    public int writeBytes() {
+        return Math.min(MAX_WRITE_BYTES, 6 * contentBytes());
+    }
+
+    /** The limit of a write. No client can send an atomic write, so the etcd API keeps its own limit for all keys. */
+    int limitOf(MessageLite write) {
+        return write instanceof AtomicWriteRequest atomic && putsDocument(atomic.getTxn())
+                ? writeBytes()
+                : maxRequestBytes;
+    }
+
+    private static boolean putsDocument(TxnRequest txn) {
+        return txn.getSuccessList().stream()
+                .anyMatch(operation -> operation.hasRequestTxn()
+                        ? putsDocument(operation.getRequestTxn())
+                        : DefaultLimit.covering(
+                                        operation.getRequestPut().getKey().toByteArray())
+                                == DefaultLimit.CONFIG_RECORDS);
+    }
+}
