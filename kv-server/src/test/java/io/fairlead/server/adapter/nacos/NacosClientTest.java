@@ -15,6 +15,9 @@ import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
@@ -23,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -115,6 +119,47 @@ class NacosClientTest {
         } finally {
             provider.shutDown();
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void a_document_of_2_mib_works_through_every_api_while_etcd_keeps_its_limit(EmbeddedKv kv) throws Exception {
+        String value = "订\"".repeat(1 << 19);
+        String path = "/config/v1/documents/large.yml";
+        HttpTester first = AdapterSupport.http(kv.members().get(0));
+        HttpTester second = AdapterSupport.http(kv.members().get(1));
+        HttpTester third = AdapterSupport.http(kv.members().get(2));
+        ConfigService configs = NacosFactory.createConfigService(servers(kv));
+        try {
+            assertThat(first.send("PUT", path, "a: " + value).status()).isEqualTo(200);
+            assertThat(second.send("PUT", path + "/gray?label=x", "b: " + value).status())
+                    .isEqualTo(200);
+            String form = "dataId=large.yml&group=DEFAULT_GROUP&content="
+                    + URLEncoder.encode("c: " + value, StandardCharsets.UTF_8);
+            assertThat(third.send(
+                                    "POST",
+                                    "/nacos/v1/cs/configs",
+                                    form,
+                                    "Content-Type",
+                                    "application/x-www-form-urlencoded")
+                            .body())
+                    .isEqualTo("true");
+            assertThat(("c: " + value).equals(configs.getConfig("large.yml", "DEFAULT_GROUP", 30_000)))
+                    .isTrue();
+            assertThat(configs.publishConfig("large.yml", "DEFAULT_GROUP", "d: " + value))
+                    .isTrue();
+            assertThat(value.equals(first.send("GET", "/spring/large/default")
+                            .json()
+                            .findPath("d")
+                            .asText()))
+                    .isTrue();
+        } finally {
+            configs.shutDown();
+        }
+        String put =
+                "{\"key\":\"" + Base64.getEncoder().encodeToString("@sys/config/x".getBytes(StandardCharsets.UTF_8))
+                        + "\",\"value\":\"" + "eHh4".repeat(550_000) + "\"}";
+        assertThat(first.send("POST", "/v3/kv/put", put).body()).contains("etcdserver: request is too large");
     }
 
     @Test

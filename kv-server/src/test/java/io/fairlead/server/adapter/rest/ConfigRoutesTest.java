@@ -347,13 +347,11 @@ class ConfigRoutesTest {
 
     @Test
     void a_text_that_is_too_long_is_refused_and_changes_nothing() {
-        Answer answer = http.send("PUT", DOCUMENTS + "long.txt", "x".repeat(2 << 20));
+        Answer answer = http.send("PUT", DOCUMENTS + "long.txt", "x".repeat(3 << 20));
 
         assertThat(answer.status()).isEqualTo(413);
         assertThat(get("long.txt").status()).isEqualTo(404);
-        assertThat(http.send("PUT", DOCUMENTS + "long.txt", "x".repeat(1 << 20)).body())
-                .contains("document too large (it is stored twice, once for its history)", "1572864 bytes");
-        done("PUT", "long.txt", "x".repeat(700_000));
+        assertThat(answer.body()).contains("document too large", "2621440 bytes");
     }
 
     @Test

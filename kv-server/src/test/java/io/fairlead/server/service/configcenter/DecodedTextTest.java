@@ -52,6 +52,8 @@ class DecodedTextTest {
                 "name: 订单\n",
                 "应用: 测试\r\n",
                 "title: 中\n",
+                "shop.city=深圳\r\nshop.port=8080\r\n",
+                "name: 朱镕基的传记\n",
                 "# 超时时间（毫秒）\ntimeout: 3000\n",
                 "greeting=你好，世界\n",
                 "spring:\n  application:\n    name: 用户服务 # 注释：生产环境，请勿修改\n"
@@ -106,6 +108,20 @@ class DecodedTextTest {
         assertThatThrownBy(() ->
                         DecodedText.read("name: orders\nport\u0000: 80 # usual".getBytes(StandardCharsets.UTF_8), ""))
                 .hasMessageContaining("line 2, column 5: control character 0 is not allowed");
+    }
+
+    @Test
+    void a_file_with_two_charsets_is_refused_with_the_position() {
+        byte[] file = saved("b: é\n", "windows-1252", "a: Größe\n".getBytes(StandardCharsets.UTF_8));
+        assertThatThrownBy(() -> DecodedText.read(file, "")).hasMessageContainingAll("line 2, column 4", "charset");
+    }
+
+    @Test
+    void repeated_byte_order_marks_and_those_of_utf_32_are_removed() {
+        for (String charset : new String[] {"UTF-8", "UTF-32LE", "UTF-32BE"}) {
+            assertThat(DecodedText.read(saved("\uFEFF\uFEFFa=1", charset), "").text())
+                    .isEqualTo("a=1");
+        }
     }
 
     @Test

@@ -63,9 +63,25 @@ class SyntaxValidatorTest {
     }
 
     @Test
+    void what_the_parsers_of_applications_read_is_accepted() {
+        assertRight(ContentType.YAML, "host:\tdb1\t# main\nports:\n-\t1\n");
+        assertRight(ContentType.YAML, "1: number\n'1': string\n");
+        assertRight(ContentType.YAML, "a: " + "x\uD83D\uDE00".repeat(2_000));
+        assertRight(ContentType.JSON, "{\"a\": 1, \"a\": 2}");
+        assertRight(ContentType.TOML, "born = 1979-05-27t07:32:00z\n");
+        assertRight(ContentType.PROPERTIES, "a=\\u4f\\\n  60\n");
+    }
+
+    @Test
+    void errors_name_the_cause() {
+        assertWrong(ContentType.YAML, "version: @project.version@\n", "line 1, column 10", "in quotes", "Maven");
+        assertWrong(ContentType.YAML, "a: 1\r\nb: \u0081\n", "line 2, column 4", "U+0081");
+        assertWrong(ContentType.TOML, "a = word\n", "line 1", "strings in quotes");
+    }
+
+    @Test
     void applications_take_no_key_twice() {
         assertWrong(ContentType.YAML, "a:\n  b: 1\n  b: 2\n", "line 3, column 3", "duplicate key 'b'");
-        assertWrong(ContentType.JSON, "{\"a\": 1, \"a\": 2}", "line 1", "Duplicate field 'a'");
         assertWrong(ContentType.TOML, "a = 1\na = 2", "line 2", "Duplicate key");
     }
 

@@ -6,6 +6,7 @@ import io.fairlead.cli.kvctl.common.LosslessUtf8;
 import io.fairlead.cli.kvctl.file.DirectoryFormat;
 import io.fairlead.cli.kvctl.file.FileErrors;
 import io.fairlead.cli.kvctl.file.KeyFileFormat;
+import io.fairlead.cli.kvctl.file.SourceFile;
 import io.fairlead.cli.kvctl.output.Plurals;
 import io.fairlead.cli.kvctl.output.ProgressBar;
 import io.fairlead.kv.proto.PutRequest;
@@ -55,10 +56,20 @@ public final class ImportCommand implements Runnable {
             paramLabel = "FILE",
             description = "The source: NAME.jsonl, NAME.yaml, NAME.properties or a directory, in the format of 'kvctl"
                     + " export'.")
-    @Nullable Path file;
+    @Nullable
+    Path file;
 
     @Option(names = "--dry-run", description = "Print how many keys would change, without changing them.")
     boolean onlyCounts;
+
+    @Option(
+            names = "--charset",
+            paramLabel = "NAME",
+            description = "The charset of the file, such as GBK or ISO-8859-1. By default it is detected.")
+    String charset = "";
+
+    @Option(names = "--no-validate", description = "Skip the syntax check: of duplicate keys in YAML, import the last.")
+    boolean skipsValidation;
 
     /** A transaction takes each key once, so the last value of a key counts. */
     private final Map<ByteString, PutRequest> batch = new LinkedHashMap<>();
@@ -84,12 +95,17 @@ public final class ImportCommand implements Runnable {
                             + " is not a .jsonl, .yaml or .properties file or a directory\n  to store a file as"
                             + " a single value, run: kvctl put KEY < FILE");
         }
+        if (form instanceof DirectoryFormat && !charset.isEmpty()) {
+            throw new CommandException(
+                    CommandException.BAD_ARGUMENTS,
+                    "--charset does not apply to a directory, whose files are imported as bytes");
+        }
         ByteString above = LosslessUtf8.encode(prefix);
         long changed;
         try (PutBatchPipeline batches = new PutBatchPipeline(this::putChanged);
                 ProgressBar progress = new ProgressBar(session.terminal(), "import", 0)) {
             try {
-                form.read(source, (key, value) -> {
+                form.read(new SourceFile(source, charset, !skipsValidation, session.terminal()::warn), (key, value) -> {
                     add(above.concat(key), value, batches);
                     progress.update(seen);
                 });

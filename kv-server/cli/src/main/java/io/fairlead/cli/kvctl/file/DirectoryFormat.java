@@ -62,10 +62,10 @@ public final class DirectoryFormat implements KeyFileFormat {
     }
 
     @Override
-    public void read(Path source, Sink records) throws IOException {
-        try (Stream<Path> files = Files.walk(source)) {
+    public void read(SourceFile source, Sink records) throws IOException {
+        try (Stream<Path> files = Files.walk(source.path())) {
             for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile).sorted()::iterator) {
-                records.put(decodePath(source.relativize(file)), ByteString.copyFrom(Files.readAllBytes(file)));
+                records.put(decodePath(source.path().relativize(file)), ByteString.copyFrom(Files.readAllBytes(file)));
             }
         }
     }

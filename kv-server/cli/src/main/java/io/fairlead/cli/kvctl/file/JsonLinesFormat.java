@@ -1,7 +1,9 @@
 package io.fairlead.cli.kvctl.file;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.server.common.Json;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
  * Base64 as {@code key64} or {@code value64}.
  */
 final class JsonLinesFormat implements KeyFileFormat {
+    private static final ObjectReader LINE = Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     @Override
     public Sink create(Path target) throws IOException {
@@ -46,8 +49,8 @@ final class JsonLinesFormat implements KeyFileFormat {
     }
 
     @Override
-    public void read(Path source, Sink records) throws IOException {
-        try (BufferedReader in = Files.newBufferedReader(source)) {
+    public void read(SourceFile source, Sink records) throws IOException {
+        try (BufferedReader in = source.open()) {
             int number = 0;
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 number++;
@@ -55,11 +58,13 @@ final class JsonLinesFormat implements KeyFileFormat {
                     continue;
                 }
                 try {
-                    JsonNode record = Json.MAPPER.readTree(line);
+                    JsonNode record = LINE.readTree(line);
                     records.put(bytes(record, "key"), bytes(record, "value"));
                 } catch (JsonProcessingException | IllegalArgumentException e) {
                     throw new IOException(
-                            source + ", line " + number + ": expected {\"key\":\"...\",\"value\":\"...\"}", e);
+                            source.path() + ", line " + number
+                                    + ": expected {\"key\":\"...\",\"value\":\"...\"}, one object per line, with strings in quotes",
+                            e);
                 }
             }
         }

@@ -6,7 +6,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** A format that stores keys and values in a file or directory. Reading returns exactly the bytes that were written. */
 public interface KeyFileFormat {
@@ -14,7 +16,7 @@ public interface KeyFileFormat {
     Sink create(Path target) throws IOException;
 
     /** Reads all of it, in its order. */
-    void read(Path source, Sink records) throws IOException;
+    void read(SourceFile source, Sink records) throws IOException;
 
     /** Takes one key after the other. */
     interface Sink extends Closeable {
@@ -24,9 +26,11 @@ public interface KeyFileFormat {
         default void close() throws IOException {}
     }
 
-    /** By the end of its name; a directory has none of those. */
+    /** Returns the format for the extension, in any case. A path without a known one is a directory. */
     static KeyFileFormat forPath(Path path) {
-        String name = String.valueOf(path.getFileName());
+        String name = Files.isDirectory(path)
+                ? ""
+                : String.valueOf(path.getFileName()).toLowerCase(Locale.ROOT);
         if (name.endsWith(".properties")) {
             return new PropertiesFormat();
         }

@@ -1,16 +1,19 @@
 package io.fairlead.cli.kvctl.file;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.configcenter.ContentType;
+import io.fairlead.server.service.configcenter.DocumentDraft;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.TreeSet;
 
-/** Java properties files in UTF-8. They can hold only text. */
+/** Java properties files, written in UTF-8. They can hold only text. */
 final class PropertiesFormat implements KeyFileFormat {
     @Override
     public Sink create(Path target) throws IOException {
@@ -35,7 +38,7 @@ final class PropertiesFormat implements KeyFileFormat {
         StringBuilder escaped = new StringBuilder(text.length() + 8);
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c < ' ') {
+            if (c < ' ' || c == '\uFEFF') {
                 escaped.append(c == '\n' ? "\\n" : c == '\t' ? "\\t" : String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
                 boolean hasMeaning = c == '\\' || (isKey && "=:#! ".indexOf(c) >= 0) || (i == 0 && c == ' ');
@@ -46,12 +49,14 @@ final class PropertiesFormat implements KeyFileFormat {
     }
 
     @Override
-    public void read(Path source, Sink records) throws IOException {
+    public void read(SourceFile source, Sink records) throws IOException {
         Properties properties = new Properties();
-        try (Reader in = Files.newBufferedReader(source)) {
-            properties.load(in);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(source + " cannot be read: " + e.getMessage(), e);
+        try {
+            // The JDK's parser refuses the same texts, but does not say where.
+            properties.load(new StringReader(
+                    DocumentDraft.of(ContentType.PROPERTIES, source.text()).content()));
+        } catch (ConfigException e) {
+            throw source.error(e);
         }
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
             records.put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(properties.getProperty(key)));

@@ -1,32 +1,39 @@
 package io.fairlead.cli.kvctl.file;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.configcenter.YamlText;
+import io.fairlead.server.service.configcenter.YamlValidator;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * A YAML mapping of keys to values. Scalars are read literally: {@code 08} stays {@code 08}. Input files may contain
- * nested mappings, whose keys are joined with slashes.
+ * nested mappings, whose keys are joined with slashes, and aliases and merge keys.
  */
 final class YamlFormat implements KeyFileFormat {
-    private static final int MOST_CHARACTERS = Integer.MAX_VALUE;
-
     private final Yaml lines = writer(DumperOptions.ScalarStyle.PLAIN);
     private final Yaml blocks = writer(DumperOptions.ScalarStyle.LITERAL);
 
@@ -61,34 +68,83 @@ final class YamlFormat implements KeyFileFormat {
     }
 
     @Override
-    public void read(Path source, Sink records) throws IOException {
-        LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(MOST_CHARACTERS);
-        try (Reader in = Files.newBufferedReader(source)) {
-            Node root = new Yaml(options).compose(in);
+    public void read(SourceFile source, Sink records) throws IOException {
+        // An error in the file must come before the first write.
+        Map<ByteString, ByteString> all = new LinkedHashMap<>();
+        try {
+            Node root = compose(source);
             if (root != null) {
-                read(source, ByteString.EMPTY, root, records);
+                flatten(source.path(), ByteString.EMPTY, root, all);
             }
-        } catch (MarkedYAMLException e) {
-            throw syntaxError(source, e.getProblemMark(), String.valueOf(e.getProblem()));
-        } catch (YAMLException | IllegalArgumentException e) {
-            throw new IOException(source + " cannot be read: " + e.getMessage(), e);
+        } catch (ConfigException | LimitExceededException | YAMLException | IllegalArgumentException e) {
+            throw source.error(e);
+        }
+        for (Map.Entry<ByteString, ByteString> entry : all.entrySet()) {
+            records.put(entry.getKey(), entry.getValue());
         }
     }
 
-    private static void read(Path source, ByteString above, Node node, Sink records) throws IOException {
+    /** Returns the only part of the file that is not empty, or null. */
+    private static @Nullable Node compose(SourceFile source) throws IOException {
+        String text = source.text();
+        YamlValidator.check(text, false); // Bounds what aliases expand to, and refuses cycles.
+        if (source.validates()) {
+            try {
+                YamlValidator.check(text, true);
+            } catch (ConfigException e) {
+                throw new IOException(source.error(e).getMessage() + "; --no-validate imports its last value", e);
+            }
+        }
+        LoaderOptions options = new LoaderOptions();
+        options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+        options.setTagInspector(tag -> true); // Nothing is constructed.
+        Composer parts = new Composer(YamlText.parser(text), new Resolver(), options);
+        Node root = null;
+        while (parts.checkNode()) {
+            Node part = parts.getNode();
+            if (!part.getTag().equals(Tag.NULL)) {
+                if (root != null) {
+                    throw syntaxError(
+                            source.path(),
+                            part.getStartMark(),
+                            "a second document follows ---; import each from its own file");
+                }
+                root = part;
+            }
+        }
+        return root;
+    }
+
+    private static void flatten(Path source, ByteString above, Node node, Map<ByteString, ByteString> all)
+            throws IOException {
+        for (Map.Entry<ByteString, Node> entry : entries(source, node).entrySet()) {
+            ByteString key = above.concat(entry.getKey());
+            if (entry.getValue() instanceof ScalarNode value) {
+                all.put(key, bytes(source, value));
+            } else {
+                flatten(source, key.concat(ByteString.copyFromUtf8("/")), entry.getValue(), all);
+            }
+        }
+    }
+
+    /** The entries of a mapping. Its own take precedence over merged ones, and earlier merged ones over later ones. */
+    private static Map<ByteString, Node> entries(Path source, Node node) throws IOException {
         if (!(node instanceof MappingNode mapping)) {
             throw syntaxError(
                     source, node.getStartMark(), "expected a mapping of keys to values or to nested mappings");
         }
+        Map<ByteString, Node> entries = new LinkedHashMap<>();
         for (NodeTuple tuple : mapping.getValue()) {
-            ByteString key = above.concat(bytes(source, tuple.getKeyNode()));
-            if (tuple.getValueNode() instanceof ScalarNode value) {
-                records.put(key, bytes(source, value));
+            Node value = tuple.getValueNode();
+            if (tuple.getKeyNode().getTag().equals(Tag.MERGE)) {
+                for (Node merged : value instanceof SequenceNode several ? several.getValue() : List.of(value)) {
+                    entries(source, merged).forEach(entries::putIfAbsent);
+                }
             } else {
-                read(source, key.concat(ByteString.copyFromUtf8("/")), tuple.getValueNode(), records);
+                entries.put(bytes(source, tuple.getKeyNode()), value);
             }
         }
+        return entries;
     }
 
     private static ByteString bytes(Path source, Node node) throws IOException {

@@ -1,0 +1,76 @@
+package io.fairlead.cli.kvctl.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.configcenter.DecodedText;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * A file or directory to import. Text is decoded as the server decodes a document.
+ *
+ * @param path its location
+ * @param charset the charset that the user named; empty to detect it
+ * @param validates false to accept what only the syntax check refuses
+ * @param notes receives the charset of a file that is not UTF-8, so that the user can notice a wrong detection
+ */
+public record SourceFile(Path path, String charset, boolean validates, Consumer<String> notes) {
+    /** Opens the text, without its byte order mark. */
+    BufferedReader open() throws IOException {
+        if (charset.isEmpty() && isUtf8()) {
+            // An export may be larger than the heap.
+            BufferedReader in = Files.newBufferedReader(path);
+            do {
+                in.mark(1);
+            } while (in.read() == '\uFEFF');
+            in.reset();
+            return in;
+        }
+        try {
+            DecodedText decoded = DecodedText.read(Files.readAllBytes(path), charset);
+            if (charset.isEmpty() && !decoded.charset().equals(UTF_8)) {
+                notes.accept("Reading " + path + " as " + decoded.charset() + ". If that is wrong, use --charset.");
+            }
+            return new BufferedReader(new StringReader(decoded.text()));
+        } catch (ConfigException e) {
+            throw error(e);
+        }
+    }
+
+    String text() throws IOException {
+        try (Reader in = open()) {
+            StringWriter text = new StringWriter();
+            in.transferTo(text);
+            return text.toString();
+        }
+    }
+
+    IOException error(RuntimeException cause) {
+        return new IOException(path + ": " + cause.getMessage(), cause);
+    }
+
+    /** UTF-16 of ASCII text is also valid UTF-8, but has zero bytes. Old editors end a file with Control-Z. */
+    private boolean isUtf8() throws IOException {
+        try (Reader in = Files.newBufferedReader(path)) {
+            char[] buffer = new char[8192];
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                for (int i = 0; i < count; i++) {
+                    if (buffer[i] == 0 || buffer[i] == 0x1A) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        } catch (CharacterCodingException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.fairlead.server.adapter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.TestMember;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Input as people and their tools write it is stored intact, or refused with the cause. */
+class DocumentInputTest {
+    private static final String DOCUMENTS = "/config/v1/documents/";
+    private static final String NACOS = "/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=";
+    private static final String TYPE = "Content-Type";
+    private static final String FORM = "application/x-www-form-urlencoded";
+
+    private static TestMember member;
+    private static HttpTester http;
+
+    @BeforeAll
+    static void start() throws IOException {
+        member = new TestMember();
+        http = new HttpTester(member.port());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        member.close();
+    }
+
+    private static String read(String name) {
+        return http.send("GET", DOCUMENTS + name).body();
+    }
+
+    @Test
+    void a_semicolon_is_part_of_a_value() {
+        http.send("POST", NACOS + "query&content=url=jdbc:sqlserver://db1;databaseName=shop");
+        http.send("POST", NACOS + "form", "content=a;b=c", TYPE, FORM);
+
+        assertThat(read("query")).isEqualTo("url=jdbc:sqlserver://db1;databaseName=shop");
+        assertThat(read("form")).isEqualTo("a;b=c");
+    }
+
+    @Test
+    void a_form_in_gbk_needs_its_charset() {
+        Answer refused = http.send("POST", NACOS + "gbk", "content=%C9%EE%DB%DA", TYPE, FORM);
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(refused.body()).contains("'content'", "charset=GBK");
+
+        http.send("POST", NACOS + "gbk", "content=%C9%EE%DB%DA", TYPE, FORM + ";charset=GBK");
+        assertThat(read("gbk")).isEqualTo("深圳");
+    }
+
+    @Test
+    void nacos_keeps_the_type_of_invalid_content_and_drops_a_byte_order_mark() {
+        http.send("POST", NACOS + "BROKEN.YML", "content=%EF%BB%BFa: [", TYPE, FORM);
+
+        Answer read = http.send("GET", NACOS + "BROKEN.YML");
+        assertThat(read.body()).isEqualTo("a: [");
+        assertThat(read.headers().firstValue("Config-Type")).contains("yaml");
+    }
+
+    @Test
+    void the_syntax_check_is_skipped_only_on_request() {
+        String text = "{} // comment";
+        assertThat(http.send("PUT", DOCUMENTS + "APP.JSON", text).body()).contains("invalid json", "validate=false");
+        assertThat(http.send("PUT", DOCUMENTS + "APP.JSON?validate=no", text).body())
+                .contains("true or false");
+
+        http.send("PUT", DOCUMENTS + "APP.JSON?validate=false", text);
+        assertThat(read("APP.JSON")).isEqualTo(text);
+
+        String release = "{\"documents\":[{\"name\":\"APP.JSON\",\"content\":\"{,}\"}]}";
+        assertThat(http.send("POST", "/registry/v1/releases", release).status()).isEqualTo(400);
+        http.send("POST", "/registry/v1/releases?validate=false", release);
+        assertThat(read("APP.JSON")).isEqualTo("{,}");
+    }
+
+    @Test
+    void a_body_that_is_not_the_text_is_refused() {
+        assertThat(http.send("PUT", DOCUMENTS + "a.txt", "--x--", TYPE, "multipart/form-data; boundary=x")
+                        .body())
+                .contains("curl -T");
+        assertThat(http.send("POST", "/registry/v1/releases", "{\"documents\":[{\"name\":\"a.yml\",\"content\":{}}]}")
+                        .body())
+                .contains("must be a string");
+    }
+}
