@@ -92,7 +92,7 @@ class HttpAdmissionTest {
     void a_body_is_limited_after_decompression() throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(compressed)) {
-            zip.write(new byte[3 << 20]);
+            zip.write(new byte[9 << 20]);
         }
 
         var response = http.send("PUT", "/config/v1/documents/a", compressed.toByteArray(), "Content-Encoding", "gzip");

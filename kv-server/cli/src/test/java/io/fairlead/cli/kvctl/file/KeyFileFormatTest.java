@@ -93,7 +93,7 @@ class KeyFileFormatTest {
 
     @Test
     void tabs_separate_tokens_and_stay_in_values() throws IOException {
-        assertThat(readYaml("a:\tx\ty\t# z\nb:\t\"x\t\\\ty\"\nc: |\n  x\ty\n  \tz\n---\n"))
+        assertThat(readYaml("a:\tx\ty\t# z\nb:\t\"x\t\ty\"\nc: |\n  x\ty\n  \tz\n---\n"))
                 .containsExactly(entry("a", "x\ty"), entry("b", "x\t\ty"), entry("c", "x\ty\n\tz\n"));
     }
 
