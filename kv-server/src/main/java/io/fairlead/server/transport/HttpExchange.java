@@ -111,7 +111,7 @@ final class HttpExchange {
 
     /** Returns the token for a password or from the protocol's own place; null if the caller's stays. */
     private CompletionStage<@Nullable String> checkPassword() {
-        Duration maxAge = policy.maxStaleness().apply(new MultiMapFields(request.params()));
+        Duration maxAge = policy.maxStaleness().apply(query);
         if (!maxAge.isZero()) {
             staleReader = dispatcher.replica().staleReads().reader(caller, maxAge);
         }
