@@ -74,6 +74,8 @@ nav:
       - Canary (gray) releases: config/canary-releases.md
       - Watch changes: config/watching.md
       - Spring Boot: config/spring-boot.md
+      - Secrets: config/secrets.md
+      - Reads without a quorum: config/without-a-quorum.md
       - Resilience rules: config/resilience-rules.md
       - Atomic releases: config/atomic-releases.md
   - Compatibility and migration:

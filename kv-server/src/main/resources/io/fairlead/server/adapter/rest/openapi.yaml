@@ -559,6 +559,7 @@ paths:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/groupFilter'
         - $ref: '#/components/parameters/revision'
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: The documents of the namespace or group.
@@ -588,6 +589,7 @@ paths:
         - $ref: '#/components/parameters/format'
         - $ref: '#/components/parameters/client'
         - $ref: '#/components/parameters/label'
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: >-
@@ -696,6 +698,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: The versions, with the time, author and comment of each.
@@ -718,6 +721,7 @@ paths:
         - $ref: '#/components/parameters/namespace'
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/format'
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: >-
@@ -769,6 +773,7 @@ paths:
         - $ref: '#/components/parameters/group'
         - $ref: '#/components/parameters/fromVersion'
         - $ref: '#/components/parameters/toVersion'
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: The differences in unified diff format (`diff -u`).
@@ -1214,6 +1219,13 @@ components:
       type: http
       scheme: basic
   parameters:
+    stale:
+      name: stale
+      in: query
+      description: >-
+        Accepts this member's own data when no quorum is reachable: `true`, or a maximum age such as `10m`. Such a
+        response has its age in the header `fairlead-stale-seconds`.
+      schema: { type: string }
     serviceInPath:
       name: service
       in: path

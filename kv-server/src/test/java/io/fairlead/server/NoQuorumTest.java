@@ -1,0 +1,111 @@
+package io.fairlead.server;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alibaba.nacos.api.NacosFactory;
+import com.alibaba.nacos.api.config.ConfigService;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.api.http.StaleParameter;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.EmbeddedMember;
+import java.util.List;
+import java.util.Properties;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Reads documents from one surviving member of three, with authentication. */
+@Tag("extended")
+class NoQuorumTest {
+    private static final String DOCUMENT = "/config/v1/documents/orders.yml";
+    private static final String SPRING = "/spring/orders/default";
+    private static final String NACOS = "/nacos/v1/cs/configs?dataId=orders.yml&group=DEFAULT_GROUP";
+    private static final String OFFSET = "nacos.server.grpc.port.offset";
+    private static final String[] ORDERS = Teams.as("orders");
+
+    /** Unique, because Nacos' client falls back to what it has saved in earlier runs. */
+    private final String value = UUID.randomUUID().toString();
+
+    @Test
+    void a_survivor_serves_marked_documents_also_after_a_restart() throws Exception {
+        try (EmbeddedKv kv = EmbeddedKv.builder()
+                .members(3)
+                .options("--bcrypt-cost=4", "--config-max-staleness=1h")
+                .start()) {
+            EmbeddedMember survivor = AdapterSupport.leader(kv);
+            HttpTester http = AdapterSupport.http(survivor);
+            Teams teams = Teams.enable(http).user("orders", "write document orders*");
+            teams.user("billing", "write document billing*").call("PUT", DOCUMENT, "a: v" + value);
+            assertThat(ageOf(teams.call("GET", SPRING, ""))).isZero();
+
+            kv.members().stream().filter(member -> member != survivor).forEach(EmbeddedMember::kill);
+
+            assertServesStale(http);
+            assertThat(http.send("GET", DOCUMENT, "", teams.root()).status()).isEqualTo(503);
+            assertThat(http.send("GET", DOCUMENT + "?stale=10ms", "", teams.root())
+                            .body())
+                    .contains("no quorum is reachable", "more than the accepted");
+            assertThat(http.send("GET", DOCUMENT + "?stale=soon", "", teams.root())
+                            .status())
+                    .isEqualTo(400);
+            assertThat(http.send("PUT", DOCUMENT + "?stale", "a: v" + value, teams.root())
+                            .status())
+                    .as("a write that changes nothing must not be confirmed from stale data")
+                    .isEqualTo(503);
+            // After 10 s without a leader, a member sends gRPC clients of Nacos away unless it serves stale reads.
+            eventually(() ->
+                    assertThat(ageOf(http.send("GET", SPRING, "", ORDERS))).isGreaterThan(12));
+            assertThat(readWithNacosClient(survivor)).contains(value);
+
+            survivor.stop();
+            survivor.start();
+
+            assertServesStale(http);
+            assertThat(ageOf(http.send("GET", SPRING, "", ORDERS))).isGreaterThan(12);
+
+            kv.members().stream().filter(member -> member != survivor).forEach(EmbeddedMember::start);
+            eventually(
+                    () -> assertThat(ageOf(teams.call("GET", SPRING, ""))).isZero());
+        }
+    }
+
+    private void assertServesStale(HttpTester http) {
+        for (String path : List.of(SPRING, "/spring/orders-default.yml", NACOS, DOCUMENT + "?stale")) {
+            Answer answer = http.send("GET", path, "", ORDERS);
+            assertThat(answer.body()).as(path).contains(value);
+            assertThat(ageOf(answer)).as(path).isPositive();
+            assertThat(http.send("GET", path, "", Teams.as("billing")).status()).isEqualTo(403);
+            assertThat(http.send("GET", path, "", Teams.as("unknown")).status()).isIn(401, 403);
+        }
+        Answer changed = http.send(
+                "POST",
+                "/nacos/v1/cs/configs/listener?username=orders&password=orders",
+                "Listening-Configs=orders.yml%02DEFAULT_GROUP%02%01",
+                "Content-Type",
+                "application/x-www-form-urlencoded",
+                "Long-Pulling-Timeout",
+                "30000");
+        assertThat(changed.body()).contains("orders.yml");
+        assertThat(ageOf(changed)).isPositive();
+    }
+
+    private static String readWithNacosClient(EmbeddedMember member) throws Exception {
+        Properties properties = new Properties();
+        properties.put("serverAddr", member.endpoint().getAuthority());
+        properties.put("username", "orders");
+        properties.put("password", "orders");
+        System.setProperty(OFFSET, "0");
+        ConfigService client = NacosFactory.createConfigService(properties);
+        try {
+            return client.getConfig("orders.yml", "DEFAULT_GROUP", 30_000);
+        } finally {
+            client.shutDown();
+            System.clearProperty(OFFSET);
+        }
+    }
+
+    private static long ageOf(Answer answer) {
+        return answer.headers().firstValueAsLong(StaleParameter.HEADER).orElse(0);
+    }
+}
