@@ -1225,7 +1225,8 @@ components:
       description: >-
         Accepts this member's own data when no quorum is reachable: `true`, or a maximum age such as `10m`. Such a
         response has its age in the header `fairlead-stale-seconds`.
-      schema: { type: string }
+      schema:
+        type: string
     serviceInPath:
       name: service
       in: path
