@@ -65,8 +65,7 @@ class NoQuorumTest {
             assertThat(ageOf(http.send("GET", SPRING, "", ORDERS))).isGreaterThan(12);
 
             kv.members().stream().filter(member -> member != survivor).forEach(EmbeddedMember::start);
-            eventually(
-                    () -> assertThat(ageOf(teams.call("GET", SPRING, ""))).isZero());
+            eventually(() -> assertThat(ageOf(teams.call("GET", SPRING, ""))).isZero());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.fairlead.server.bootstrap;
 
-import io.fairlead.server.observability.metrics.StaleReadMetrics;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
@@ -19,6 +18,7 @@ import io.fairlead.server.observability.metrics.LimitMetrics;
 import io.fairlead.server.observability.metrics.OpenTelemetryTracer;
 import io.fairlead.server.observability.metrics.RegistryMetrics;
 import io.fairlead.server.observability.metrics.RejectionMetrics;
+import io.fairlead.server.observability.metrics.StaleReadMetrics;
 import io.fairlead.server.observability.metrics.StoreMetrics;
 import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Replica;

@@ -1,7 +1,5 @@
 package io.fairlead.server.bootstrap;
 
-import io.fairlead.server.adapter.rest.RestModule;
-import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.comparison.StoreComparer;
 import io.fairlead.kv.lease.LeaseKeeper;
@@ -16,6 +14,8 @@ import io.fairlead.server.HostPort;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
 import io.fairlead.server.StoreDiffersException;
+import io.fairlead.server.adapter.rest.RestModule;
+import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.logging.AuditLog;
 import io.fairlead.server.members.LearnerPromoter;

@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.util.Set;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.BasicAuthenticator;
@@ -57,7 +56,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
                                 .withToken(NacosHttpApi::findToken));
         if (WITH_STALE_READS.contains(method + " " + path)) {
             table = table.withStaleReads(access.replica().staleReads().defaultMaxAge());
-}
+        }
         if (method.equals("POST") && PUBLISHING_PATHS.contains(path)) {
             table = table.forDocuments();
         }

@@ -2,8 +2,6 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.server.replica.StaleReads;
-import java.util.Set;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebException;
@@ -13,6 +11,7 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.StaleReads;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.Requests;
@@ -21,6 +20,7 @@ import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,7 +123,8 @@ final class NacosRpcs {
 
         private void setUp(NacosGrpcRequest request) {
             NacosConnection opened = new NacosConnection(connectionId(caller), responses, memory);
-            opened.isForNaming = request.json().path("labels").path("module").asText("").equals("naming");
+            opened.isForNaming =
+                    request.json().path("labels").path("module").asText("").equals("naming");
             connection = opened;
             NacosConnection replaced = connections.put(caller.address(), opened);
             if (replaced != null) {
@@ -228,9 +229,10 @@ final class NacosRpcs {
         int size = payload.getBody().getValue().size();
         MemoryBudget.Account account = memory.open(MemoryBudget.Use.REQUESTS);
         StaleReads staleReads = access.replica().staleReads();
-        StaleReads.Reader reader = CONFIG_READS.contains(type) && !staleReads.defaultMaxAge().isZero()
-                ? staleReads.reader(caller, staleReads.defaultMaxAge())
-                : null;
+        StaleReads.Reader reader =
+                CONFIG_READS.contains(type) && !staleReads.defaultMaxAge().isZero()
+                        ? staleReads.reader(caller, staleReads.defaultMaxAge())
+                        : null;
         return authenticate(passwords, reader == null ? caller : reader, payload)
                 .thenCompose(sender -> NacosAccess.parse(size, () -> NacosGrpcRequest.of(sender, payload)))
                 .thenCompose(request -> {

@@ -1,6 +1,5 @@
 package io.fairlead.server.adapter.rest;
 
-import java.time.Duration;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
@@ -22,6 +21,7 @@ import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package io.fairlead.server.adapter.rest;
 
-import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.adapter.shared.TrustedProxiesOption;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
+import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.service.release.ReleaseService;

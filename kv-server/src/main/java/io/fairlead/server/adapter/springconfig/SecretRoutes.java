@@ -87,9 +87,9 @@ record SecretRoutes(SecretService secrets) {
         String sent = text(request).strip();
         String value = sent.endsWith("=") ? sent.substring(0, sent.length() - 1) : sent; // A form field without value.
         return secrets.decrypt(request.caller(), keys, value)
-                .thenApply(found -> found.map(
-                                text -> WebResponse.text(200, text).withHeader("cache-control", "no-store"))
-                        .orElseGet(() -> status(400, "INVALID", "Text not encrypted with this key")))
+                .thenApply(
+                        found -> found.map(text -> WebResponse.text(200, text).withHeader("cache-control", "no-store"))
+                                .orElseGet(() -> status(400, "INVALID", "Text not encrypted with this key")))
                 .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof AuthException denied
                                 && WebErrors.of(denied).status() == 403
                         ? WebErrors.of(

@@ -1,14 +1,14 @@
 package io.fairlead.server.adapter.springconfig;
 
-import io.fairlead.server.api.http.WebRoutes;
-import io.fairlead.server.service.secrets.SecretService;
-import io.fairlead.server.service.secrets.KeyFile;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
+import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.replica.Protocol;
+import io.fairlead.server.service.secrets.KeyFile;
+import io.fairlead.server.service.secrets.SecretService;
 import java.util.List;
 
 /** The API of Spring Cloud Config. */
@@ -36,7 +36,8 @@ public final class SpringConfigModule implements AdapterModule {
     @Override
     public void start(AdapterContext context) {
         KeyFile keyFile = SecretOptions.open(context.options());
-        WebRoutes routes = context.routes().withStaleReads(context.replica().staleReads().defaultMaxAge());
+        WebRoutes routes =
+                context.routes().withStaleReads(context.replica().staleReads().defaultMaxAge());
         new SecretRoutes(new SecretService(context.replica(), context.configCenter(), keyFile)).addTo(routes);
         new SpringRoutes(context.configCenter(), context.replica().memory()).addTo(routes);
     }

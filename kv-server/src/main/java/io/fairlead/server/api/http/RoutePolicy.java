@@ -18,9 +18,11 @@ public record RoutePolicy(
         Access access,
         Function<Throwable, WebResponse> errors,
         BiFunction<RequestFields, RequestFields, @Nullable String> token,
-        Function<RequestFields, Duration> maxStaleness, boolean carriesDocuments) {
+        Function<RequestFields, Duration> maxStaleness,
+        boolean carriesDocuments) {
     /** The policy of the native API, and of every route that states no other. */
-    public static final RoutePolicy DEFAULT = new RoutePolicy(Access.USERS, WebErrors::of, (query, headers) -> null, query -> Duration.ZERO, false);
+    public static final RoutePolicy DEFAULT =
+            new RoutePolicy(Access.USERS, WebErrors::of, (query, headers) -> null, query -> Duration.ZERO, false);
 
     /** Who may call a route when authentication is enabled. The handler still checks permissions. */
     public enum Access {
@@ -56,7 +58,8 @@ public record RoutePolicy(
      * @param defaultMaxAge applies to requests without that parameter
      */
     public RoutePolicy withStaleReads(Duration defaultMaxAge) {
-        return new RoutePolicy(access, errors, token, query -> StaleParameter.maxAge(query, defaultMaxAge), carriesDocuments);
+        return new RoutePolicy(
+                access, errors, token, query -> StaleParameter.maxAge(query, defaultMaxAge), carriesDocuments);
     }
 
     /** Returns a copy for a route whose body carries configuration documents. */

@@ -28,8 +28,8 @@ public final class StaleParameter {
             default ->
                 Durations.parse(value)
                         .filter(age -> !age.isNegative())
-                        .orElseThrow(() -> new WebException(
-                                400, "stale must be true, false or a maximum age such as 30s or 2h"));
+                        .orElseThrow(() ->
+                                new WebException(400, "stale must be true, false or a maximum age such as 30s or 2h"));
         };
     }
 }

@@ -1,7 +1,7 @@
 package io.fairlead.server.api.http;
 
-import java.time.Duration;
 import io.fairlead.server.replica.Protocol;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -100,7 +100,7 @@ public final class WebRoutes {
     /** Returns a view of this table that adds routes {@linkplain RoutePolicy#withStaleReads with stale reads}. */
     public WebRoutes withStaleReads(Duration defaultMaxAge) {
         return with(policy.withStaleReads(defaultMaxAge));
-}
+    }
 
     /** Returns a view of this table that adds routes whose bodies carry configuration documents. */
     public WebRoutes forDocuments() {

@@ -16,7 +16,8 @@ public record DocumentFinder(Replica replica, ConfigCenter center) {
      */
     public <T> CompletionStage<Optional<T>> findFirst(
             Caller caller, String text, Function<DocumentId, Optional<T>> mapper) {
-        return center.namespaces(caller).thenCompose(names -> first(names.iterator(), namespace -> scan(caller, namespace, text, mapper)));
+        return center.namespaces(caller)
+                .thenCompose(names -> first(names.iterator(), namespace -> scan(caller, namespace, text, mapper)));
     }
 
     private <T> PagedScan<T> scan(
@@ -50,6 +51,7 @@ public record DocumentFinder(Replica replica, ConfigCenter center) {
         return scan.next()
                 .thenCompose(page -> page.items().isEmpty() && !page.isLast()
                         ? first(scan)
-                        : CompletableFuture.completedFuture(page.items().stream().findFirst()));
+                        : CompletableFuture.completedFuture(
+                                page.items().stream().findFirst()));
     }
 }

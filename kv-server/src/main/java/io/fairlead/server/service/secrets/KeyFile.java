@@ -55,7 +55,8 @@ public final class KeyFile {
         } catch (IllegalArgumentException e) {
             if (!problem.equals(e.getMessage())) {
                 problem = String.valueOf(e.getMessage());
-                LOG.warn("cannot reload the encryption keys; the previous ones stay in use: file={}: {}", path, problem);
+                LOG.warn(
+                        "cannot reload the encryption keys; the previous ones stay in use: file={}: {}", path, problem);
             }
         }
         return keys;
