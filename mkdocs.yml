@@ -72,6 +72,7 @@ nav:
   - Config center:
       - Publish and roll back: config/publishing.md
       - Canary (gray) releases: config/canary-releases.md
+      - Environments: config/environments.md
       - Watch changes: config/watching.md
       - Spring Boot: config/spring-boot.md
       - Secrets: config/secrets.md

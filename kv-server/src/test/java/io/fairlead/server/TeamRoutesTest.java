@@ -41,10 +41,21 @@ class TeamRoutesTest {
                     "{'instance':{'instanceId':'NAME','app':'NAME','hostName':'h','ipAddr':'10.0.0.1',"
                             + "'vipAddress':'NAME','dataCenterInfo':{'name':'MyOwn'}}}");
 
+    /** For the routes that reject parameters which they do not know. */
+    private static final Map<String, String> QUERIES = Map.of(
+            "GET /config/v1/export", "",
+            "POST /config/v1/import", "?apply",
+            "POST /config/v1/clone", "?document=NAME&toNamespace=copy",
+            "GET /config/v1/compare", "?toNamespace=copy",
+            "GET /config/v1/documents/{document}/compare", "?toNamespace=copy",
+            "GET /config/v1/search", "?text=NAME",
+            "PUT /config/v1/namespaces/{namespace}", "?description=x",
+            "DELETE /config/v1/namespaces/{namespace}", "?apply");
+
     /** Routes for operators, which no grant of a team allows. */
     private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
             + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake"
-            + "|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/console/namespaces";
+            + "|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/(console/namespaces?|namespaces/.*)";
 
     /** Logins and the console's files name no object. Streams do not end; the tests of each protocol cover them. */
     private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events";
@@ -161,6 +172,7 @@ class TeamRoutesTest {
                 user,
                 access + " service " + names,
                 access + " document " + names,
+                access + " document " + names + " copy",
                 access + " consul-key " + names,
                 access + " znode /" + names);
         // The keys of etcd v2 are granted as in etcd.
@@ -229,7 +241,8 @@ class TeamRoutesTest {
                 : "?from=1&to=1&value=UP&percent=5&enable=true&serviceName=NAME&ip=10.0.0.1&port=1&healthy=true"
                         + "&dataId=NAME&group=DEFAULT_GROUP&content=x&namespaceId=public&pageNo=1&pageSize=10"
                         + "&Listening-Configs=NAME%02DEFAULT_GROUP%02%01";
-        String body = route.method().equals("GET")
+        query = QUERIES.getOrDefault(name, query);
+        String body = route.method().equals("GET") || QUERIES.containsKey(name)
                 ? ""
                 : BODIES.entrySet().stream()
                         .filter(known -> name.endsWith(known.getKey()))

@@ -32,6 +32,7 @@ class ManualPagesTest {
             "docs/compatibility/zookeeper.md",
             "docs/config/atomic-releases.md",
             "docs/config/canary-releases.md",
+            "docs/config/environments.md",
             "docs/config/publishing.md",
             "docs/config/resilience-rules.md",
             "docs/config/spring-boot.md",

@@ -26,6 +26,19 @@ class ManualsTest {
     Path directory;
 
     @Test
+    void environments_page_compares_clones_exports_and_imports() throws Exception {
+        assertThat(printed("config/environments.md"))
+                .containsSubsequence(
+                        "only-source DEFAULT_GROUP/mail.yml",
+                        "-timeout: 2s\n+timeout: 5s",
+                        "Cloned 1 document.",
+                        "Imported 2 documents.",
+                        "test/DEFAULT_GROUP/mail.yml:1: host: smtp.internal",
+                        "Deleted namespace staging with 2 documents.",
+                        "\"applied\":true");
+    }
+
+    @Test
     void config_pages_publish_roll_back_promote_and_watch_a_document() throws Exception {
         assertThat(printed(
                         "config/publishing.md",

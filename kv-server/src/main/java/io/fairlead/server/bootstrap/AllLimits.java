@@ -9,6 +9,7 @@ import io.fairlead.server.limits.MemoryLimits;
 import io.fairlead.server.logging.LogLimits;
 import io.fairlead.server.replica.StoreLimits;
 import io.fairlead.server.service.configcenter.ConfigLimits;
+import io.fairlead.server.service.environment.ArchiveLimits;
 import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.transport.TransportLimits;
 import java.util.List;
@@ -25,7 +26,8 @@ final class AllLimits {
                             EtcdLimits.GROUP,
                             GrpcLimits.GROUP,
                             RegistryLimits.GROUP,
-                            ConfigLimits.GROUP),
+                            ConfigLimits.GROUP,
+                            ArchiveLimits.GROUP),
                     AdapterModules.ALL.stream().flatMap(module -> module.limits().stream()),
                     Stream.of(TransportLimits.GROUP, StoreLimits.QUEUES, MemoryLimits.GROUP, LogLimits.GROUP))
             .flatMap(groups -> groups)

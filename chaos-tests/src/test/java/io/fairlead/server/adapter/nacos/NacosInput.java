@@ -7,8 +7,10 @@ import io.fairlead.chaos.input.Decoder;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebInput;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.environment.ArchiveInput;
 import io.fairlead.server.service.registry.Instance;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,13 +50,15 @@ public final class NacosInput {
     /** An invalid document name is declared, too: the route responds to it with status 400. */
     private static byte @Nullable [] export(byte[] zip) {
         try {
-            ExportZipParser.parse(zip, "public");
+            ArchiveInput.unpack(zip);
             return null;
         } catch (ConfigException e) {
             if (e.reason() != ConfigException.Reason.INVALID) {
                 throw e;
             }
             throw new WebException(400, String.valueOf(e.getMessage()));
+        } catch (LimitExceededException e) {
+            throw new WebException(413, e.getMessage());
         }
     }
 

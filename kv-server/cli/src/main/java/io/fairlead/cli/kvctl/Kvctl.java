@@ -8,6 +8,7 @@ import io.fairlead.cli.kvctl.command.BenchCommand;
 import io.fairlead.cli.kvctl.command.CheckCommands;
 import io.fairlead.cli.kvctl.command.CommandContext;
 import io.fairlead.cli.kvctl.command.CompactionCommand;
+import io.fairlead.cli.kvctl.command.ConfigCommands;
 import io.fairlead.cli.kvctl.command.DefragCommand;
 import io.fairlead.cli.kvctl.command.DelCommand;
 import io.fairlead.cli.kvctl.command.DiffCommand;
@@ -27,6 +28,7 @@ import io.fairlead.cli.kvctl.command.MakeMirrorCommand;
 import io.fairlead.cli.kvctl.command.MemberCommands;
 import io.fairlead.cli.kvctl.command.MemberReplaceCommand;
 import io.fairlead.cli.kvctl.command.MoveLeaderCommand;
+import io.fairlead.cli.kvctl.command.NamespaceCommands;
 import io.fairlead.cli.kvctl.command.PutCommand;
 import io.fairlead.cli.kvctl.command.RoleCommands;
 import io.fairlead.cli.kvctl.command.RollbackCommand;
@@ -100,6 +102,8 @@ public final class Kvctl {
             "make-mirror",
             "check",
             "service",
+            "config",
+            "namespace",
             "downgrade",
             "auth",
             "user",
@@ -148,6 +152,8 @@ public final class Kvctl {
             case "user" -> new UserCommands(session);
             case "role" -> new RoleCommands(session);
             case "service" -> new ServiceCommands(session);
+            case "config" -> new ConfigCommands(session);
+            case "namespace" -> new NamespaceCommands(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);
             case "lock" -> new LockCommand(session, extractProgramArguments());

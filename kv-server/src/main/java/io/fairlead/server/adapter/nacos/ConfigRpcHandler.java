@@ -55,7 +55,7 @@ record ConfigRpcHandler(Replica replica, NacosConfigService documents, ConfigLis
         NacosMessage response = NacosMessage.success("ConfigQueryResponse");
         response.json()
                 .put("content", version.content())
-                .put("contentType", version.type().label())
+                .put("contentType", version.declaredType())
                 .put("md5", version.md5())
                 .put("lastModified", version.time())
                 .put("encryptedDataKey", "")
@@ -71,7 +71,8 @@ record ConfigRpcHandler(Replica replica, NacosConfigService documents, ConfigLis
                 additions.path("type").asText(""),
                 request.text("casMd5"),
                 additions.path("betaIps").asText(""),
-                NacosLimits.checkField(additions.path("tag").asText("")));
+                NacosLimits.checkField(additions.path("tag").asText("")),
+                NacosConfigService.details(name -> additions.path(name).textValue()));
         return documents
                 .publish(request.caller(), parseDataId(request.json()).id(), publication)
                 .thenApply(any -> NacosMessage.success("ConfigPublishResponse"));

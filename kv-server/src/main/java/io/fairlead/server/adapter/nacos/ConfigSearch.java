@@ -10,16 +10,21 @@ import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentId;
+import io.fairlead.server.service.configcenter.DocumentScanner;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
+import io.fairlead.server.service.configcenter.DocumentVersion;
+import io.fairlead.server.service.environment.TextSearch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/** Searches the readable documents of a namespace by name and group. A page includes content, so it is streamed. */
+/** Searches the readable documents of a namespace by name, details and content. A page includes content, so it is streamed. */
 record ConfigSearch(Replica replica, ConfigCenter center) {
     /** Few enough that the largest documents fit into one read. */
     private static final int DOCUMENTS_PER_READ = 4;
@@ -27,28 +32,25 @@ record ConfigSearch(Replica replica, ConfigCenter center) {
     CompletionStage<WebResponse> search(NacosHttpRequest request) {
         Predicate<String> name = wildcard(request.param("dataId"));
         Predicate<String> group = wildcard(request.param("group"));
+        Predicate<DocumentVersion> filter = filter(request);
         long skipped = (request.pageNumber() - 1) * request.pageSize();
         long end = skipped + request.pageSize();
         Caller owner = replica.ownerOf(request.caller());
         AtomicInteger found = new AtomicInteger();
         // All matches are counted, but only those of the page are kept.
-        return center.list(
+        return new DocumentScanner(replica)
+                .collect(
                         request.caller(),
-                        new DocumentScope(request.namespace(), Optional.empty(), Optional.empty()),
-                        id -> name.test(id.name())
-                                && group.test(id.group())
-                                && found.incrementAndGet() > skipped
-                                && found.get() <= end)
-                .thenCompose(documents -> {
-                    List<DocumentId> page =
-                            documents.stream().map(DocumentSnapshot::id).toList();
-                    long keptBytes = page.stream()
-                            .mapToLong(id -> 192
-                                    + 2L
-                                            * (id.namespace().length()
-                                                    + id.group().length()
-                                                    + id.name().length()))
-                            .sum();
+                        List.of(DocumentScope.of(request.namespace())),
+                        id -> name.test(id.name()) && group.test(id.group()),
+                        one -> Optional.of(one.id())
+                                .filter(id -> filter.test(one.requireDocument().current())
+                                        && found.incrementAndGet() > skipped
+                                        && found.get() <= end),
+                        DocumentId::heapBytes)
+                .thenCompose(page -> {
+                    long keptBytes =
+                            page.stream().mapToLong(DocumentId::heapBytes).sum();
                     if (keptBytes > MemoryBudget.SMALL_BYTES) {
                         request.caller().reserveForWait(keptBytes);
                     }
@@ -65,8 +67,22 @@ record ConfigSearch(Replica replica, ConfigCenter center) {
                 });
     }
 
+    /** As in Nacos, one of the tags and one of the types is enough, and the pattern must match the whole content. */
+    private static Predicate<DocumentVersion> filter(NacosHttpRequest request) {
+        String application = request.param("appName");
+        Set<String> tags = Set.copyOf(DocumentDetails.splitTags(request.param("config_tags")));
+        Set<String> types = Set.copyOf(DocumentDetails.splitTags(request.param("types")));
+        TextSearch.checkLength(request.param("config_detail"));
+        Predicate<String> content = wildcard(request.param("config_detail"));
+        return version ->
+                (application.isEmpty() || application.equals(version.details().get(DocumentDetails.APPLICATION)))
+                        && (tags.isEmpty() || version.details().tags().stream().anyMatch(tags::contains))
+                        && (types.isEmpty() || types.contains(version.declaredType()))
+                        && content.test(version.content());
+    }
+
     /** An asterisk matches any sequence of characters; an empty pattern matches every name. */
-    private static Predicate<String> wildcard(String pattern) {
+    static Predicate<String> wildcard(String pattern) {
         String[] parts = pattern.split("\\*+", -1);
         if (parts.length == 1) {
             return name -> pattern.isEmpty() || name.equals(pattern);
@@ -130,7 +146,7 @@ record ConfigSearch(Replica replica, ConfigCenter center) {
             position++;
             if (one.isPublished() && isReadable.test(one.id())) {
                 text.append(hasItems ? "," : "")
-                        .append(NacosConfigRoutes.toJson(
+                        .append(NacosConfigRoutes.toDocumentJson(
                                 one.id(), one.requireDocument().current()));
                 hasItems = true;
             }

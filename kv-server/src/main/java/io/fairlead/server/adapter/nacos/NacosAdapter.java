@@ -7,6 +7,9 @@ import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.service.configcenter.DocumentScanner;
+import io.fairlead.server.service.environment.DocumentTransfer;
+import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.release.ReleaseService;
 import java.time.Duration;
@@ -50,15 +53,19 @@ public final class NacosAdapter {
         BasicAuthenticator passwords = new BasicAuthenticator(authenticator);
         grpcService.addTo(rpcs, passwords);
         NacosHttpApi api = new NacosHttpApi(routes, passwords, access, false);
-        ZipImporter imports =
-                new ZipImporter(documents, new ReleaseService(replica, catalog.registry(), documents.center()), access);
-        imports.addTo(routes);
+        ConfigCenter center = documents.center();
+        NacosTransferRoutes transfers = new NacosTransferRoutes(
+                new DocumentTransfer(replica, center, new ReleaseService(replica, catalog.registry(), center)),
+                new DocumentScanner(replica),
+                documents);
+        transfers.addTo(routes);
         new NacosInstanceRoutes(catalog.registry(), catalog, pushes, access).addTo(api);
         new ClusterHealthCheckers(catalog).addTo(api);
         new NacosServiceRoutes(catalog, subscribers).addTo(api);
-        new NacosConfigRoutes(replica, documents, imports).addTo(api);
+        new NacosConfigRoutes(replica, documents, transfers).addTo(api);
         new LongPollHandler(replica, listeners).addTo(api);
-        new NacosServerRoutes(replica, catalog, documents.center(), tokenTtl).addTo(api);
+        new NacosServerRoutes(replica, tokenTtl).addTo(api);
+        new NacosNamespaceRoutes(replica, catalog.registry(), new NamespaceStore(replica, center)).addTo(api);
     }
 
     /** From now on, keeps the instances of closed connections, because their clients move to another member. */

@@ -8,6 +8,7 @@ import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.net.URLEncoder;
@@ -18,17 +19,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Nacos HTTP routes for configuration. */
-record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImporter imports) {
+record NacosConfigRoutes(Replica replica, NacosConfigService documents, NacosTransferRoutes transfers) {
     private static final String NOT_FOUND_MESSAGE = "config data not exist";
 
     void addTo(NacosHttpApi api) {
         String configs = "/v1/cs/configs";
         api.add("GET", configs, this::get)
-                .addResultRoutes(
-                        "POST",
-                        request -> request.booleanParam("import") ? imports.importUpload(request) : publish(request),
-                        configs)
+                .addResultRoutes("POST", this::post, configs)
                 .addResultRoutes("POST", this::publish, "/v2/cs/config")
+                .add("GET", "/v2/cs/config/searchDetail", this::search)
                 .addResultRoutes("DELETE", this::remove, configs, "/v2/cs/config")
                 .addResultRoutes(
                         "GET", request -> readOrThrow(request).thenApply(DocumentVersion::content), "/v2/cs/config")
@@ -52,9 +51,23 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
                 .thenApply(found -> found.orElseThrow(() -> new WebException(404, NOT_FOUND_MESSAGE + "\n")));
     }
 
+    private CompletionStage<?> post(NacosHttpRequest request) {
+        if (request.booleanParam("import")) {
+            return transfers.importUpload(request);
+        }
+        return request.booleanParam("clone") ? transfers.copy(request) : publish(request);
+    }
+
+    private CompletionStage<WebResponse> search(NacosHttpRequest request) {
+        return new ConfigSearch(replica, documents.center()).search(request);
+    }
+
     private CompletionStage<WebResponse> get(NacosHttpRequest request) {
+        if (request.booleanParam("export") || request.booleanParam("exportV2")) {
+            return transfers.export(request);
+        }
         if (!request.param("search").isEmpty()) {
-            return new ConfigSearch(replica, documents.center()).search(request);
+            return search(request);
         }
         if (request.booleanParam("beta")) {
             return documents
@@ -68,7 +81,7 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
         }
         return readOrThrow(request)
                 .thenApply(version -> request.param("show").equals("all")
-                        ? NacosHttpApi.jsonResponse(toJson(request.documentId(), version))
+                        ? NacosHttpApi.jsonResponse(toDocumentJson(request.documentId(), version))
                         : contentResponse(request.reader(), version));
     }
 
@@ -79,7 +92,7 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
     private static WebResponse contentResponse(NacosConfigClient reader, DocumentVersion version) {
         WebResponse response = WebResponse.of(200, "text/plain;charset=UTF-8", HttpBody.of(version.content()))
                 .withHeader("Content-MD5", version.md5())
-                .withHeader("Config-Type", version.type().label())
+                .withHeader("Config-Type", version.declaredType())
                 .withHeader("Cache-Control", "no-cache,no-store")
                 .withHeader(
                         "Last-Modified",
@@ -108,13 +121,17 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
                 request.param("type"),
                 request.header("casMd5"),
                 request.form().find("betaIps").orElseGet(() -> request.longHeader("betaIps")),
-                request.param("tag"));
+                request.param("tag"),
+                NacosConfigService.details(request.form()::get));
         return documents
                 .publish(request.caller(), request.documentId(), publication)
                 .thenApply(any -> true);
     }
 
     private CompletionStage<?> remove(NacosHttpRequest request) {
+        if (request.param("delType").equals("ids")) {
+            return transfers.removeByIds(request);
+        }
         if (request.booleanParam("beta")) {
             return documents
                     .withdrawGray(request.caller(), request.documentId(), NacosConfigRoutes::isBeta)
@@ -169,7 +186,20 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
                 .put("pagesAvailable", (count + request.pageSize() - 1) / request.pageSize());
     }
 
-    static ObjectNode toJson(DocumentId id, DocumentVersion version) {
+    /** A published document. Unlike an entry of the history, it is identified by its own number. */
+    static ObjectNode toDocumentJson(DocumentId id, DocumentVersion version) {
+        DocumentDetails details = version.details();
+        return toJson(id, version)
+                .put("id", Long.toString(NacosConfigIds.of(id)))
+                .put("desc", details.fields().get(DocumentDetails.DESCRIPTION))
+                .put("configTags", details.fields().get(DocumentDetails.TAGS))
+                .put("use", details.fields().get("use"))
+                .put("effect", details.fields().get("effect"))
+                .put("schema", details.fields().get("schema"))
+                .put("modifyTime", version.time());
+    }
+
+    private static ObjectNode toJson(DocumentId id, DocumentVersion version) {
         String time = Instant.ofEpochMilli(version.time()).toString();
         ObjectNode row = NacosHttpApi.object()
                 .put("id", Long.toString(version.number()))
@@ -178,7 +208,8 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, ZipImpor
                 .put("tenant", id.namespace())
                 .put("content", version.content())
                 .put("md5", version.md5())
-                .put("type", version.type().label())
+                .put("type", version.declaredType())
+                .put("appName", version.details().get(DocumentDetails.APPLICATION))
                 .put("srcUser", version.author().user())
                 .put("srcIp", version.author().address())
                 .put("opType", !version.hasContent() ? "D" : version.number() == 1 ? "I" : "U")

@@ -11,22 +11,27 @@ import io.fairlead.server.replica.UpdateQueues;
 import io.fairlead.server.service.configcenter.ChangeResult;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.ConfigException;
-import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.Document;
+import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import io.fairlead.server.service.configcenter.EditRequest;
 import io.fairlead.server.service.configcenter.GrayRule;
+import io.fairlead.server.service.environment.NacosTypes;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Applies Nacos semantics to the config center, for both HTTP and gRPC clients. */
 record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) {
@@ -35,7 +40,30 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
     }
 
     /** A publish request. All fields except the content may be empty. */
-    record Publication(String content, String type, String casMd5, String betaIps, String tag) {}
+    record Publication(
+            String content, String type, String casMd5, String betaIps, String tag, Map<String, String> details) {}
+
+    /** The fields of {@link DocumentDetails}, by the names of Nacos' parameters. Version 2 of its API renamed one. */
+    private static final Map<String, String> DETAILS = Map.of(
+            "desc", DocumentDetails.DESCRIPTION,
+            "config_tags", DocumentDetails.TAGS,
+            "configTags", DocumentDetails.TAGS,
+            "appName", DocumentDetails.APPLICATION,
+            "use", "use",
+            "effect", "effect",
+            "schema", "schema");
+
+    /** The details that a request changes. {@code parameters} returns null for one that it does not have. */
+    static Map<String, String> details(Function<String, @Nullable String> parameters) {
+        Map<String, String> details = new HashMap<>();
+        DETAILS.forEach((name, field) -> {
+            String value = parameters.apply(name);
+            if (value != null) {
+                details.put(field, value);
+            }
+        });
+        return details;
+    }
 
     /** Returns the version for a client; with {@code needsTag}, only a gray release for its tag. */
     CompletionStage<Optional<DocumentVersion>> read(NacosConfigClient reader, DocumentId id, boolean needsTag) {
@@ -54,7 +82,8 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
         NacosLimits.METADATA.check(publication.betaIps.length());
         center.checkLength(publication.content);
         return center.authorizeEdits(caller, List.of(id))
-                .thenApply(any -> draft(id, publication.type, publication.content))
+                .thenApply(any ->
+                        DocumentDraft.unchecked(NacosTypes.storedType(id, publication.type), publication.content))
                 .thenCompose(draft -> update(id, () -> publishOnce(caller, id, publication, draft)));
     }
 
@@ -80,7 +109,9 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
             return isGray
                     ? center.releaseGray(
                             edit, draft, new GrayRule(splitList(publication.tag), splitList(publication.betaIps), 0))
-                    : center.publish(edit, draft);
+                    : center.publish(
+                            edit.withDetails(NacosTypes.withDeclaredType(publication.details, publication.type)),
+                            draft);
         });
     }
 
@@ -115,15 +146,6 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
             throw new WebException(500, "Cas publish fail, server md5 may have changed.");
         }
         return OptionalLong.of(present.map(DocumentVersion::number).orElse(0L));
-    }
-
-    /** Nacos accepts any content and keeps its type. A type that the config center lacks becomes plain text. */
-    DocumentDraft draft(DocumentId id, String type, String content) {
-        return DocumentDraft.unchecked(
-                type.isEmpty()
-                        ? ContentType.fromDocumentName(id.name())
-                        : ContentType.find(type).orElse(ContentType.TEXT),
-                content);
     }
 
     /** Removes a document, or only its gray release for a tag. A missing one is not an error. */

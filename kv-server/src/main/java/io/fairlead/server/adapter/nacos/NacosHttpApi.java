@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.FormFields;
+import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.RoutePolicy;
@@ -62,7 +63,11 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         }
         WebHandler webHandler = request -> NacosAccess.parse(
                         request.body().plain().length,
-                        () -> new NacosHttpRequest(new FormFields(request), request.headers(), request.caller()))
+                        () -> new NacosHttpRequest(
+                                new FormFields(request),
+                                request.headers(),
+                                request.caller(),
+                                request.query().isEnabled("clone") ? request.body() : HttpBody.NONE))
                 .thenCompose(this::authenticate)
                 .thenCompose(handler)
                 .exceptionally(policy.errors());
@@ -118,7 +123,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
                         ? passwordOf(call).toToken(authenticator, access.replica(), call.caller())
                         : completedFuture(token))
                 .thenApply(effectiveToken -> new NacosHttpRequest(
-                        call.form(), call.headers(), TokenCaller.of(call.caller(), effectiveToken)))
+                        call.form(), call.headers(), TokenCaller.of(call.caller(), effectiveToken), call.json()))
                 .thenCompose(known -> access.require(known.caller(), Need.USER).thenApply(any -> known));
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.FormFields;
+import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Json;
@@ -16,8 +17,12 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/** A Nacos HTTP request. Parameters may be in the query string or a form body, for any method. */
-record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller) {
+/**
+ * A Nacos HTTP request. Parameters may be in the query string or a form body, for any method.
+ *
+ * @param json the body of a clone, which is the only request that sends JSON; otherwise empty
+ */
+record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller, HttpBody json) {
     /** The first of these parameters that is present, or an empty string. Names differ between API versions. */
     String param(String... names) {
         return NacosLimits.checkField(longParam(names));

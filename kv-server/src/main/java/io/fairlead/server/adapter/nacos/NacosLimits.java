@@ -36,18 +36,6 @@ final class NacosLimits {
             "Size of a UDP push before compression",
             1 << 20,
             "The push is not sent. The client sees the change at its next poll.");
-    static final Limit IMPORT_BYTES =
-            GROUP.bytes("nacos_import_bytes", "Unpacked size of an imported ZIP file", 32 << 20);
-    static final Limit IMPORT_FILES =
-            GROUP.number("nacos_import_files", "Number of files in an imported ZIP file", 10_000, "");
-    static final Limit IMPORT_DOCUMENT =
-            GROUP.bytes("nacos_import_document_bytes", "Size of an imported document", 700_000);
-    static final Limit IMPORT_METADATA =
-            GROUP.bytes("nacos_import_metadata_bytes", "Size of `.metadata.yml` in an imported ZIP file", 2 << 20);
-    static final Limit IMPORT_METADATA_LINE =
-            GROUP.bytes("nacos_import_metadata_line_bytes", "Length of a line of `.metadata.yml`", 64 << 10);
-    static final Limit IMPORT_METADATA_DEPTH =
-            GROUP.number("nacos_import_metadata_depth", "Nesting in `.metadata.yml`", 10, "levels");
 
     private NacosLimits() {}
 

@@ -31,7 +31,6 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
-import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.registry.HealthCheck;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.ServiceKey;
@@ -50,16 +49,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the metadata that Nacos users set on services and namespaces. It is optional: a service or namespace exists as
- * soon as it contains something. A record is authorized by the permission on what it describes.
+ * Stores the metadata that Nacos users set on services. It is optional: a service exists as soon as it has an
+ * instance. A record is authorized by the permission on what it describes.
  */
 final class ServiceMetadataStore {
     private static final String SERVICES = "@sys/nacos/services/";
 
     /** Within the limits of {@link #SERVICES}. No encoded namespace has this name. */
     private static final String CHECKERS = SERVICES + "@checkers/";
-
-    private static final String NAMESPACES = "@sys/nacos/namespaces/";
 
     private static final int BYTES_PER_SCAN = 256 << 10;
     private static final int MAX_FIELDS = 32;
@@ -84,7 +81,7 @@ final class ServiceMetadataStore {
                 .collect(Collectors.joining("/", CHECKERS, ""));
     }
 
-    /** The key of a record, and the keys of the service or namespace that it describes. */
+    /** The key of a record, and the keys of the service that it describes. */
     record Entry(String key, List<KeyRange> described) {
         static Entry of(NacosServiceName service) {
             return new Entry(serviceKey(service.key()), List.of(service.range()));
@@ -93,22 +90,6 @@ final class ServiceMetadataStore {
         static Entry ofChecker(NacosServiceName service, String cluster) {
             return new Entry(checkerKey(service.key(), cluster), List.of(service.range()));
         }
-
-        static Entry ofNamespace(String id) {
-            return new Entry(NAMESPACES + id, rangesOf(id));
-        }
-    }
-
-    private static List<KeyRange> rangesOf(String namespace) {
-        return Stream.concat(
-                        Stream.of(InstanceKey.ofNamespace(namespace)),
-                        DocumentScope.withHistory(List.of(namespace), false).stream())
-                .toList();
-    }
-
-    /** Whether a user may know of a namespace. */
-    static boolean isVisible(String namespace, Rights rights) {
-        return rights.isRoot() || rangesOf(namespace).stream().anyMatch(rights::mayReadAny);
     }
 
     /** Fails unless the caller may write all that a record describes. */
@@ -222,17 +203,6 @@ final class ServiceMetadataStore {
                 entry -> parseService(entry).path("name").asText());
     }
 
-    /** The namespaces that were created explicitly and in which the caller may read something. */
-    CompletionStage<List<ObjectNode>> namespaces(Caller caller) {
-        Rights rights = replica.rights(caller);
-        return list(
-                caller,
-                NAMESPACES,
-                "Nacos namespace",
-                id -> isVisible(id, rights),
-                ServiceMetadataStore::parseNamespace);
-    }
-
     /**
      * Reads a prefix in several short turns. The result counts as memory of the caller's request.
      *
@@ -312,21 +282,6 @@ final class ServiceMetadataStore {
             throw new IllegalArgumentException("protectThreshold is not from 0 to 1");
         }
         return json;
-    }
-
-    private static ObjectNode parseNamespace(KeyValue entry) {
-        ObjectNode json = parseScalars(entry);
-        JsonNode id = json.path("namespace");
-        if (!id.isTextual()
-                || !entry.getKey().toStringUtf8().equals(NAMESPACES + NacosServiceName.namespace(id.asText()))) {
-            throw new IllegalArgumentException("the field 'namespace' does not match the key");
-        }
-        ObjectNode known = Json.MAPPER
-                .createObjectNode()
-                .put("namespace", id.asText())
-                .put("namespaceShowName", json.path("namespaceShowName").asText(""))
-                .put("type", json.path("type").asInt(2));
-        return known.put("namespaceDesc", json.path("namespaceDesc").asText(""));
     }
 
     /** Parses the fields that are not objects or lists, and cuts their text, so that any record needs little memory. */

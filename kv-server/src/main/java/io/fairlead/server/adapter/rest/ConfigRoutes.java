@@ -1,7 +1,6 @@
 package io.fairlead.server.adapter.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.adapter.shared.ConfigRequest;
 import io.fairlead.server.api.http.HttpBody;
@@ -50,7 +49,6 @@ public final class ConfigRoutes {
 
     /** Adds the routes. */
     public void addTo(WebRoutes routes) {
-        add(routes, "GET", ROOT + "/namespaces", this::namespaces);
         add(routes, "GET", ROOT + "/events", this::events);
         add(routes, "GET", DOCUMENTS, this::list);
         add(routes, "GET", DOCUMENT, this::read);
@@ -90,7 +88,7 @@ public final class ConfigRoutes {
     private CompletionStage<WebResponse> releaseGray(ConfigRequest configRequest) {
         return configRequest
                 .draft(center)
-                .thenCompose(draft -> center.releaseGray(configRequest.edit(), draft, configRequest.grayRule())
+                .thenCompose(draft -> center.releaseGray(configRequest.publication(), draft, configRequest.grayRule())
                         .thenApply(changed -> changeResponse(changed, draft)));
     }
 
@@ -209,17 +207,6 @@ public final class ConfigRoutes {
         long to = request.query().number("to", 0, 1, Long.MAX_VALUE);
         return center.diff(request.caller(), configRequest.documentId(), from, to)
                 .thenApply(diff -> WebResponse.of(200, "text/x-diff; charset=utf-8", HttpBody.of(diff)));
-    }
-
-    private CompletionStage<WebResponse> namespaces(ConfigRequest configRequest) {
-        return center.namespaces(configRequest.request().caller())
-                .thenCompose(names -> new JsonLists(ConfigJson.object())
-                        .add("namespaces", () -> names, TextNode::valueOf)
-                        .toResponse(
-                                memory,
-                                names.stream()
-                                        .mapToLong(name -> 64 + 2L * name.length())
-                                        .sum()));
     }
 
     private CompletionStage<WebResponse> list(ConfigRequest configRequest) {

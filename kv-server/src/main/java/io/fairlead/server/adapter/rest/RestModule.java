@@ -9,6 +9,9 @@ import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.limits.LimitGroup;
 import io.fairlead.server.replica.Protocol;
+import io.fairlead.server.service.configcenter.DocumentScanner;
+import io.fairlead.server.service.environment.DocumentTransfer;
+import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.release.ReleaseService;
 import java.util.List;
 
@@ -47,11 +50,16 @@ public final class RestModule implements AdapterModule {
         WebRoutes routes = context.routes();
         new RegistryRoutes(context.registry(), context.replica()).addTo(routes);
         new ConfigRoutes(context.configCenter(), context.replica().memory()).addTo(routes);
-        new ReleaseRoutes(
-                        new ReleaseService(context.replica(), context.registry(), context.configCenter()),
-                        context.configCenter(),
-                        context.replica())
+        ReleaseService releases = new ReleaseService(context.replica(), context.registry(), context.configCenter());
+        new EnvironmentRoutes(
+                        new DocumentTransfer(context.replica(), context.configCenter(), releases),
+                        new DocumentScanner(context.replica()))
                 .addTo(routes);
+        new NamespaceRoutes(
+                        new NamespaceStore(context.replica(), context.configCenter()),
+                        context.replica().memory())
+                .addTo(routes);
+        new ReleaseRoutes(releases, context.configCenter(), context.replica()).addTo(routes);
         ClusterRoutes.add(
                 routes,
                 context.peerHandler(),

@@ -143,7 +143,7 @@ public record ConfigRequest(WebRequest request) {
     }
 
     /** All values of a query parameter, which may be repeated or comma-separated. */
-    private List<String> queryValues(String name) {
+    public List<String> queryValues(String name) {
         return request.query().all().stream()
                 .filter(field -> field.getKey().equals(name))
                 .map(Map.Entry::getValue)

@@ -1,5 +1,7 @@
 package io.fairlead.server.api.http;
 
+import java.util.Locale;
+
 /** A plain-text report of an import, with one line per new or changed item. <b>Threads:</b> one at a time. */
 public final class ImportReport {
     private final StringBuilder lines = new StringBuilder();
@@ -21,8 +23,13 @@ public final class ImportReport {
         } else {
             added++;
         }
-        lines.append(exists ? "changed  " : "new      ")
-                .append(name.replaceAll("\\p{Cc}", "?"))
+        addLine(exists ? "changed" : "new", name);
+    }
+
+    /** Adds a line that does not count toward the totals. */
+    public void addLine(String label, String text) {
+        lines.append(String.format(Locale.ROOT, "%-9s", label))
+                .append(text.replaceAll("\\p{Cc}", "?"))
                 .append('\n');
     }
 

@@ -3,8 +3,8 @@ package io.fairlead.server.service.configcenter;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.LongPoll;
@@ -100,7 +100,20 @@ public final class ConfigCenter {
         return validate(DocumentDraft.unchecked(type, content));
     }
 
-    private DocumentDraft validate(DocumentDraft draft) {
+    /** Returns why a draft fails its syntax check, if it does. Slow for large content. */
+    public Optional<String> syntaxProblem(DocumentDraft draft) {
+        try {
+            checkSyntax(draft);
+            return Optional.empty();
+        } catch (ConfigException | LimitExceededException e) {
+            if (e instanceof LimitExceededException exceeded && exceeded.isTemporary()) {
+                throw e;
+            }
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private DocumentDraft checkSyntax(DocumentDraft draft) {
         try (MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES)) {
             long bytes = SyntaxValidator.treeBytes(draft.type(), draft.content());
             if (bytes > MemoryBudget.SMALL_BYTES) {
@@ -108,6 +121,12 @@ public final class ConfigCenter {
                 account.reserve(Math.min(bytes, replica.memory().maxBytes() / 2));
             }
             return draft.checked();
+        }
+    }
+
+    private DocumentDraft validate(DocumentDraft draft) {
+        try {
+            return checkSyntax(draft);
         } catch (ConfigException e) {
             throw ConfigException.invalid(e.getMessage()
                     + ". If your application reads it, skip this check with validate=false (kvctl: --no-validate)");
@@ -230,26 +249,9 @@ public final class ConfigCenter {
                 watch(caller, DocumentScope.of(id), revision, new DocumentChangeListener(condition, waiter))::close;
     }
 
-    /**
-     * Lists some of the published documents without content, if those fit into a response that is built in memory.
-     *
-     * @param filter is called once for each document, in the order of group and name
-     */
-    public CompletionStage<List<DocumentSnapshot>> list(
-            Caller caller, DocumentScope scope, Predicate<DocumentId> filter) {
-        return scan(caller, scope, 0, entry -> DocumentSnapshot.summaryOf(entry).filter(one -> filter.test(one.id())))
-                .collect(DocumentSnapshot::heapBytes)
-                .thenApply(PagedScan.Page::items);
-    }
-
     /** Lists any number of documents, without content, as they were published at a revision; 0 means the current one. */
     public PagedScan<DocumentSnapshot> scan(Caller caller, DocumentScope scope, long asOf) {
-        return scan(caller, scope, asOf, DocumentSnapshot::summaryOf);
-    }
-
-    private PagedScan<DocumentSnapshot> scan(
-            Caller caller, DocumentScope scope, long asOf, Function<KeyValue, Optional<DocumentSnapshot>> decoder) {
-        return new PagedScan<>(replica, caller, scope.range(), scope::need, asOf, decoder);
+        return new PagedScan<>(replica, caller, scope.range(), scope::need, asOf, DocumentSnapshot::summaryOf);
     }
 
     /** The names of the namespaces in which the caller may read a document or its history. */

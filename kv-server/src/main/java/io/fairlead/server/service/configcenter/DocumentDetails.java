@@ -26,6 +26,10 @@ public record DocumentDetails(@JsonValue Map<String, String> fields) {
     /** The type that a Nacos client stated, if the document is stored with another one. */
     public static final String DECLARED_TYPE = "declaredType";
 
+    /** All fields. The last three are notes that only Nacos' API reads and writes. */
+    public static final List<String> FIELDS =
+            List.of(DECLARED_TYPE, DESCRIPTION, TAGS, APPLICATION, "use", "effect", "schema");
+
     public static final DocumentDetails NONE = new DocumentDetails(Map.of());
 
     /** Leaves out the empty fields. */

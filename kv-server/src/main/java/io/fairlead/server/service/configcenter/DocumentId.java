@@ -16,12 +16,23 @@ public record DocumentId(String namespace, String group, String name) {
 
     /** Checks the length of each name. */
     public DocumentId {
-        check("namespace", namespace);
-        check("group", group);
-        check("document", name);
+        checkName("namespace", namespace);
+        checkName("group", group);
+        checkName("document", name);
     }
 
-    private static void check(String what, String name) {
+    /** {@return group and name, for messages} */
+    public String path() {
+        return group + "/" + name;
+    }
+
+    /** {@return an estimate of the heap that this ID uses} */
+    public long heapBytes() {
+        return 160 + 2L * (namespace.length() + group.length() + name.length());
+    }
+
+    /** Checks the length of the name of a namespace, group or document. */
+    public static void checkName(String what, String name) {
         if (name.isEmpty() || ConfigLimits.NAME.isExceededBy(name.length())) {
             throw ConfigException.invalid("the " + what + " name must have from 1 to " + ConfigLimits.NAME.max()
                     + " characters, not " + name.length());

@@ -13,6 +13,11 @@ import java.util.Optional;
  * @param name the document name; empty for all
  */
 public record DocumentScope(String namespace, Optional<String> group, Optional<String> name) {
+    /** All documents of a namespace. */
+    public static DocumentScope of(String namespace) {
+        return new DocumentScope(namespace, Optional.empty(), Optional.empty());
+    }
+
     /** One document. */
     public static DocumentScope of(DocumentId id) {
         return new DocumentScope(id.namespace(), Optional.of(id.group()), Optional.of(id.name()));
@@ -26,6 +31,11 @@ public record DocumentScope(String namespace, Optional<String> group, Optional<S
      */
     public static List<KeyRange> withHistory(List<String> names, boolean isPrefix) {
         return ConfigKeys.documentsAndHistories(names, isPrefix);
+    }
+
+    /** {@return the name that a document has when it is copied into this namespace or group} */
+    public DocumentId place(DocumentId id) {
+        return new DocumentId(namespace, group.orElse(id.group()), id.name());
     }
 
     /** Whether this is one document, and not a list. */

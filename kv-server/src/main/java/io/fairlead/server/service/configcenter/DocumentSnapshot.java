@@ -23,12 +23,7 @@ public record DocumentSnapshot(DocumentId id, @Nullable Document document, long 
 
     /** {@return an estimate of the heap that this snapshot uses} */
     public long heapBytes() {
-        return 160
-                + 2L
-                        * (id.namespace().length()
-                                + id.group().length()
-                                + id.name().length())
-                + (document == null ? 0 : document.heapBytes());
+        return id.heapBytes() + (document == null ? 0 : document.heapBytes());
     }
 
     /** {@return whether there is a document} */

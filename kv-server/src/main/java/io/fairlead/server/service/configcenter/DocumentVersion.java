@@ -34,7 +34,7 @@ public record DocumentVersion(
         String content,
         @Nullable GrayRule rule,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) DocumentDetails details) {
-    private static final Pattern DIGEST = Pattern.compile("\\p{Alnum}{0,64}");
+    private static final Pattern WORD = Pattern.compile("\\p{Alnum}{0,64}");
 
     /** The kind of change. */
     public enum Action {
@@ -54,7 +54,7 @@ public record DocumentVersion(
         requireNonNull(content, "content");
         requireNonNull(action, "action");
         requireNonNull(author, "author");
-        if (number <= 0 || !DIGEST.matcher(md5).matches()) {
+        if (number <= 0 || !WORD.matcher(md5).matches()) {
             throw new IllegalArgumentException("invalid version number or digest");
         }
         details = requireNonNullElse(details, DocumentDetails.NONE);
@@ -75,7 +75,9 @@ public record DocumentVersion(
 
     /** {@return the type as its publisher stated it, which may be one that only Nacos knows, such as xml} */
     public String declaredType() {
-        return details.fields().getOrDefault(DocumentDetails.DECLARED_TYPE, type.label());
+        String declared = details.get(DocumentDetails.DECLARED_TYPE);
+        // It goes into a header, and the record may have been written directly.
+        return !declared.isEmpty() && WORD.matcher(declared).matches() ? declared : type.label();
     }
 
     DocumentVersion withDetails(DocumentDetails newDetails) {

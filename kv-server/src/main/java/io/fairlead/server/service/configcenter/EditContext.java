@@ -4,6 +4,7 @@ import io.fairlead.server.service.configcenter.DocumentVersion.Action;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,10 @@ record EditContext(
     }
 
     ConfigChange releaseGray(ContentType type, String content, GrayRule rule) {
+        if (!detailChanges.isEmpty()) {
+            throw ConfigException.invalid("a canary (gray) release cannot change "
+                    + new TreeSet<>(detailChanges.keySet()) + "; set that when you publish to all clients");
+        }
         rule.checkLimits();
         checkExpectedVersion(
                 requireDocument().grayRelease().map(DocumentVersion::number).orElse(0L));

@@ -52,22 +52,24 @@ final class TextDiff implements DiffAlgorithmListener {
     private TextDiff() {}
 
     static String of(DocumentId id, DocumentVersion from, DocumentVersion to) {
-        List<String> before = new Lines(from.content());
-        List<String> after = new Lines(to.content());
+        return of(name(id, from), from.content(), name(id, to), to.content());
+    }
+
+    static String of(String fromName, String from, String toName, String to) {
+        List<String> before = new Lines(from);
+        List<String> after = new Lines(to);
         TextDiff effort = new TextDiff();
         try {
             List<String> lines = UnifiedDiffUtils.generateUnifiedDiff(
-                    name(id, from),
-                    name(id, to),
+                    fromName,
+                    toName,
                     before,
                     DiffUtils.diff(before, after, new MyersDiff<>(effort::areEqual), effort),
                     CONTEXT_LINES);
             return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
         } catch (EffortExceededException e) {
             ConfigLimits.DIFF_LINES.count();
-            return before.equals(after)
-                    ? ""
-                    : "--- " + name(id, from) + "\n+++ " + name(id, to) + "\n" + singleHunk(before, after);
+            return before.equals(after) ? "" : "--- " + fromName + "\n+++ " + toName + "\n" + singleHunk(before, after);
         }
     }
 

@@ -33,6 +33,8 @@ tags:
     description: Change instances and configuration together.
   - name: Configuration documents
     description: Publish, read and watch configuration documents.
+  - name: Environments
+    description: Namespaces, and the export, import, cloning, comparison and search of their documents.
   - name: Document history
     description: Inspect, compare and restore earlier versions of a document.
   - name: Canary releases
@@ -516,19 +518,6 @@ paths:
                 type: object
         default:
           $ref: '#/components/responses/Problem'
-  /config/v1/namespaces:
-    get:
-      tags: [Configuration documents]
-      summary: List namespaces
-      responses:
-        '200':
-          description: An object whose array `namespaces` names every namespace that has or had documents.
-          content:
-            application/json:
-              schema:
-                type: object
-        default:
-          $ref: '#/components/responses/Problem'
   /config/v1/events:
     get:
       tags: [Configuration documents]
@@ -620,6 +609,9 @@ paths:
         - $ref: '#/components/parameters/type'
         - $ref: '#/components/parameters/validate'
         - $ref: '#/components/parameters/comment'
+        - $ref: '#/components/parameters/description'
+        - $ref: '#/components/parameters/tags'
+        - $ref: '#/components/parameters/application'
         - $ref: '#/components/parameters/expected'
       requestBody:
         description: >-
@@ -903,6 +895,224 @@ paths:
           description: The document does not exist or has no canary release.
         '409':
           description: The version of the canary release is not `known`. Nothing was changed.
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/namespaces:
+    get:
+      tags: [Environments]
+      summary: List namespaces
+      parameters:
+        - $ref: '#/components/parameters/details'
+      responses:
+        '200':
+          description: >-
+            An object whose array `namespaces` names every namespace that has a description, or has or had
+            documents and was not deleted. With `details`, each item is a `Namespace`.
+          content:
+            application/json:
+              schema:
+                type: object
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/namespaces/{namespace}:
+    parameters:
+      - $ref: '#/components/parameters/namespaceInPath'
+    get:
+      tags: [Environments]
+      summary: Read a namespace
+      responses:
+        '200':
+          description: >-
+            The namespace.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Namespace'
+        default:
+          $ref: '#/components/responses/Problem'
+    put:
+      tags: [Environments]
+      summary: Describe a namespace
+      description: >-
+        Creates the namespace if necessary. A parameter that is left out keeps its value.
+      parameters:
+        - $ref: '#/components/parameters/displayName'
+        - $ref: '#/components/parameters/description'
+      responses:
+        '200':
+          description: >-
+            The namespace.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Namespace'
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Environments]
+      summary: Delete a namespace
+      description: >-
+        Deletes its description and its documents, and keeps their history.
+      parameters:
+        - $ref: '#/components/parameters/apply'
+        - $ref: '#/components/parameters/plan'
+        - $ref: '#/components/parameters/comment'
+      responses:
+        '200':
+          description: >-
+            An object with `applied`, `plan` and the array `documents`.
+          content:
+            application/json:
+              schema:
+                type: object
+        '409':
+          description: Nothing was deleted, because the plan no longer holds.
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/export:
+    get:
+      tags: [Environments]
+      summary: Export documents
+      description: >-
+        Returns the current versions at one revision. Status 404 if there are none.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/archiveFormat'
+      responses:
+        '200':
+          description: >-
+            A ZIP file in the format of Nacos.
+          content:
+            application/zip:
+              schema:
+                type: string
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/import:
+    post:
+      tags: [Environments]
+      summary: Import documents
+      description: >-
+        Publishes the documents of an archive as new versions.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/conflictPolicy'
+        - $ref: '#/components/parameters/apply'
+        - $ref: '#/components/parameters/plan'
+        - $ref: '#/components/parameters/comment'
+      requestBody:
+        required: true
+        description: A ZIP file that Fairlead or Nacos exported.
+        content:
+          application/zip:
+            schema:
+              type: string
+              format: binary
+      responses:
+        '200':
+          description: >-
+            What was done, or would be.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Transfer'
+        '409':
+          description: Nothing was written, because of a conflict or because the plan no longer holds.
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/clone:
+    post:
+      tags: [Environments]
+      summary: Clone documents
+      description: >-
+        Publishes documents as new versions in another namespace or group.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/toNamespace'
+        - $ref: '#/components/parameters/toGroup'
+        - $ref: '#/components/parameters/documentFilter'
+        - $ref: '#/components/parameters/conflictPolicy'
+        - $ref: '#/components/parameters/apply'
+        - $ref: '#/components/parameters/plan'
+        - $ref: '#/components/parameters/comment'
+      responses:
+        '200':
+          description: >-
+            What was done, or would be.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Transfer'
+        '409':
+          description: Nothing was written, because of a conflict or because the plan no longer holds.
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/compare:
+    get:
+      tags: [Environments]
+      summary: Compare two namespaces or groups
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/toNamespace'
+        - $ref: '#/components/parameters/toGroup'
+      responses:
+        '200':
+          description: >-
+            An object with the number `same` and the array `documents` of all others. Each has a `state`
+            (`only-source`, `only-target` or `different`), and as applicable `sourceVersion`, `targetVersion`
+            and `differences`.
+          content:
+            application/json:
+              schema:
+                type: object
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/documents/{document}/compare:
+    parameters:
+      - $ref: '#/components/parameters/documentInPath'
+    get:
+      tags: [Environments]
+      summary: Compare a document with its copy
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/toNamespace'
+        - $ref: '#/components/parameters/toGroup'
+      responses:
+        '200':
+          description: >-
+            The unified diff from the target to the source, which is what a clone would change.
+          content:
+            text/x-diff:
+              schema:
+                type: string
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/search:
+    get:
+      tags: [Environments]
+      summary: Search documents
+      description: >-
+        Needs `text`, `tags` or both.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/groupFilter'
+        - $ref: '#/components/parameters/allNamespaces'
+        - $ref: '#/components/parameters/searchText'
+        - $ref: '#/components/parameters/tagFilter'
+      responses:
+        '200':
+          description: >-
+            An object whose array `documents` has each match without content, with `lineCount` and the first 10
+            `lines`. Each line has `line`, `text` and `gray`.
+          content:
+            application/json:
+              schema:
+                type: object
         default:
           $ref: '#/components/responses/Problem'
   /cluster/v1/members:
@@ -1482,6 +1692,107 @@ components:
       schema:
         type: integer
         format: int64
+    namespaceInPath:
+      name: namespace
+      in: path
+      required: true
+      description: 'The namespace.'
+      schema:
+        type: string
+    details:
+      name: details
+      in: query
+      description: 'Returns objects instead of names.'
+      schema:
+        type: boolean
+    displayName:
+      name: displayName
+      in: query
+      description: 'The name for people.'
+      schema:
+        type: string
+    description:
+      name: description
+      in: query
+      description: 'The description. An empty value removes it. Default: unchanged.'
+      schema:
+        type: string
+    tags:
+      name: tags
+      in: query
+      description: 'The tags, separated by commas. An empty value removes them. Default: unchanged.'
+      schema:
+        type: string
+    application:
+      name: application
+      in: query
+      description: 'The application that owns the document. An empty value removes it. Default: unchanged.'
+      schema:
+        type: string
+    conflictPolicy:
+      name: policy
+      in: query
+      description: 'What happens if the target has a document in another state.'
+      schema:
+        type: string
+        enum: [abort, skip, overwrite]
+        default: abort
+    apply:
+      name: apply
+      in: query
+      description: 'Makes the changes. Without it, the request is a preview.'
+      schema:
+        type: boolean
+    plan:
+      name: plan
+      in: query
+      description: 'The `plan` of a preview. If it no longer holds, nothing is changed.'
+      schema:
+        type: string
+    toNamespace:
+      name: toNamespace
+      in: query
+      description: 'The namespace of the target. Default: that of the source.'
+      schema:
+        type: string
+    toGroup:
+      name: toGroup
+      in: query
+      description: 'The group of the target, which needs `group`. Default: that of the source.'
+      schema:
+        type: string
+    documentFilter:
+      name: document
+      in: query
+      description: 'Selects only the documents with this name. May be repeated.'
+      schema:
+        type: string
+    archiveFormat:
+      name: format
+      in: query
+      description: 'The version of the archive format. `v1` lacks types, descriptions and tags.'
+      schema:
+        type: string
+        enum: [v1, v2]
+        default: v2
+    allNamespaces:
+      name: allNamespaces
+      in: query
+      description: 'Searches every namespace.'
+      schema:
+        type: boolean
+    searchText:
+      name: text
+      in: query
+      description: 'Must occur in a line of the content, of the canary release or of the description, in any case.'
+      schema:
+        type: string
+    tagFilter:
+      name: tags
+      in: query
+      description: 'Tags that a document must all have, separated by commas.'
+      schema:
+        type: string
     groupFilter:
       name: group
       in: query
@@ -2106,6 +2417,17 @@ components:
         comment:
           type: string
           description: The reason for the change.
+        description:
+          type: string
+          description: 'The description of the document, if it has one.'
+        tags:
+          type: array
+          items:
+            type: string
+          description: 'The tags of the document, if it has any.'
+        application:
+          type: string
+          description: 'The application that owns the document, if one is set.'
         md5:
           type: string
           description: The MD5 digest of the content. Absent if the version has no content.
@@ -2158,6 +2480,45 @@ components:
         deleted:
           type: boolean
           description: Present in an event if the document was deleted. The event then has no version fields.
+    Namespace:
+      type: object
+      description: A namespace of documents.
+      properties:
+        namespace:
+          type: string
+          description: 'The name that clients use.'
+        displayName:
+          type: string
+          description: 'The name for people.'
+        description:
+          type: string
+          description: 'What the namespace is for.'
+        documents:
+          type: integer
+          description: 'The number of documents that the caller may read.'
+    Transfer:
+      type: object
+      description: The report of an import or clone.
+      properties:
+        applied:
+          type: boolean
+          description: 'False for a preview.'
+        plan:
+          type: string
+          description: 'Identifies the source and these outcomes.'
+        counts:
+          type: object
+          description: 'The number of documents for each outcome: `new`, `changed`, `unchanged`, `skipped`, `conflict`.'
+        documents:
+          type: array
+          items:
+            type: object
+          description: 'Each document with its `outcome`, and with `differences` and `notes` if there are any.'
+        ignored:
+          type: array
+          items:
+            type: string
+          description: 'The files of the archive that are not imported, each with the reason.'
     Documents:
       type: object
       description: A list of documents, without their content.

@@ -18,9 +18,14 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,10 +43,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpApiClient {
     private static final long RETRY_PAUSE_MILLIS = 200;
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
 
     private final ClusterClient.Config access;
     private final Map<Endpoint, HttpClient> clients = new HashMap<>();
     private boolean hasUnknownOutcome;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Request(
+            String method, String path, byte[] body, String type, Duration timeout, BodyHandler<String> handler) {}
 
     public HttpApiClient(ClusterClient.Config access) {
         this.access = access;
@@ -56,7 +66,7 @@ public final class HttpApiClient {
     public Optional<JsonNode> get(String path) {
         for (Endpoint endpoint : access.endpoints()) {
             try {
-                HttpResponse<String> response = exchange(endpoint, "GET", path, null);
+                HttpResponse<String> response = exchange(endpoint, jsonRequest("GET", path, null));
                 if (response.statusCode() == 401 || response.statusCode() == 403) {
                     throw new CallException(endpoint, GrpcStatus.PERMISSION_DENIED, "permission denied", true);
                 }
@@ -79,6 +89,42 @@ public final class HttpApiClient {
      * @throws CallException if a member rejects the request, or none completes it
      */
     public JsonNode send(String method, String path, @Nullable JsonNode body) {
+        return parse(send(jsonRequest(method, path, body), true));
+    }
+
+    /**
+     * Like {@link #send}, for a request that may take minutes.
+     *
+     * @param isRepeatable false to fail as soon as an attempt may have been applied
+     */
+    public JsonNode sendLong(String method, String path, byte[] body, boolean isRepeatable) {
+        return parse(send(
+                new Request(method, path, body, "application/zip", longTimeout(), HttpResponse.BodyHandlers.ofString()),
+                isRepeatable));
+    }
+
+    /** Writes the body of a response to an existing file. Without one, returns it as text. */
+    public String download(String path, @Nullable Path file) {
+        BodyHandler<String> handler = info -> file == null || info.statusCode() != 200
+                ? BodySubscribers.ofString(StandardCharsets.UTF_8)
+                : BodySubscribers.mapping(
+                        BodySubscribers.ofFile(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                        written -> "");
+        return send(new Request("GET", path, new byte[0], "", longTimeout(), handler), true)
+                .body();
+    }
+
+    private Duration longTimeout() {
+        return access.timeout().compareTo(LONG_TIMEOUT) > 0 ? access.timeout() : LONG_TIMEOUT;
+    }
+
+    private Request jsonRequest(String method, String path, @Nullable JsonNode body) {
+        byte[] bytes = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
+        return new Request(
+                method, path, bytes, "application/json", access.timeout(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpResponse<String> send(Request request, boolean isRepeatable) {
         long deadline = System.nanoTime() + access.timeout().toNanos();
         hasUnknownOutcome = false;
         while (true) {
@@ -86,21 +132,27 @@ public final class HttpApiClient {
             CallException unreachable = null;
             for (Endpoint endpoint : access.endpoints()) {
                 try {
-                    HttpResponse<String> response = exchange(endpoint, method, path, body);
+                    HttpResponse<String> response = exchange(endpoint, request);
                     if (response.statusCode() / 100 == 2) {
-                        return parse(response);
+                        return response;
                     }
                     if (!isUnavailable(response)) {
                         throw failure(endpoint, response);
                     }
                     hasUnknownOutcome |= response.statusCode() != 503;
                     unavailable = failure(endpoint, response);
+                    if (hasUnknownOutcome && !isRepeatable) {
+                        throw unavailable;
+                    }
                 } catch (IOException e) {
                     boolean wasSent = !(e instanceof ConnectException
                             || e instanceof HttpConnectTimeoutException
                             || e instanceof SSLHandshakeException);
                     hasUnknownOutcome |= wasSent;
                     unreachable = new CallException(endpoint, GrpcStatus.UNAVAILABLE, describe(e), wasSent);
+                    if (wasSent && !isRepeatable) {
+                        throw unreachable;
+                    }
                 }
             }
             if (unavailable == null || deadline - System.nanoTime() <= 0) {
@@ -162,16 +214,15 @@ public final class HttpApiClient {
         }
     }
 
-    private HttpResponse<String> exchange(Endpoint endpoint, String method, String path, @Nullable JsonNode body)
-            throws IOException {
+    private HttpResponse<String> exchange(Endpoint endpoint, Request call) throws IOException {
         SslContext tls = access.encryption().contextFor(endpoint);
-        URI address =
-                URI.create((tls == null ? "http://" : "https://") + endpoint.host() + ":" + endpoint.port() + path);
-        HttpRequest.Builder request = HttpRequest.newBuilder(address).timeout(access.timeout());
-        if (body == null) {
-            request.method(method, BodyPublishers.noBody());
+        URI address = URI.create(
+                (tls == null ? "http://" : "https://") + endpoint.host() + ":" + endpoint.port() + call.path);
+        HttpRequest.Builder request = HttpRequest.newBuilder(address).timeout(call.timeout);
+        if (call.body.length == 0) {
+            request.method(call.method, BodyPublishers.noBody());
         } else {
-            request.method(method, BodyPublishers.ofString(body.toString())).header("Content-Type", "application/json");
+            request.method(call.method, BodyPublishers.ofByteArray(call.body)).header("Content-Type", call.type);
         }
         ClusterClient.Credentials user = access.user();
         if (access.apiToken() != null) {
@@ -180,10 +231,9 @@ public final class HttpApiClient {
             byte[] login = (user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
             request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
         }
-        access.journal().accept(method + " " + path + " at " + endpoint);
+        access.journal().accept(call.method + " " + call.path + " at " + endpoint);
         try {
-            return clients.computeIfAbsent(endpoint, any -> newClient(tls))
-                    .send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return clients.computeIfAbsent(endpoint, any -> newClient(tls)).send(request.build(), call.handler);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandException(CommandException.INTERRUPTED, "interrupted");

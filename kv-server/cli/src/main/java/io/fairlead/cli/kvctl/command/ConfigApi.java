@@ -1,0 +1,139 @@
+package io.fairlead.cli.kvctl.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Calls the routes below {@code /config/v1} that work on whole namespaces, and previews changes before it makes them. */
+final class ConfigApi {
+    static final String ROOT = "/config/v1";
+
+    private final CommandContext context;
+    private final AccessApi printer;
+    private final HttpApiClient http;
+
+    /** The options of a change that is previewed first. */
+    static final class Confirmation {
+        @Option(names = "--dry-run", description = "Show the changes without applying them.")
+        boolean onlyShows;
+
+        @Option(
+                names = "--yes",
+                description = "Skip the confirmation prompt. Required when standard error is not a terminal.")
+        boolean isConfirmed;
+
+        @Option(names = "--comment", paramLabel = "TEXT", description = "The reason, which is stored in the history.")
+        @Nullable
+        String comment;
+    }
+
+    ConfigApi(CommandContext context) {
+        this.context = context;
+        this.printer = new AccessApi(context, ROOT);
+        this.http = new HttpApiClient(context.options().clientConfig(context.terminal()));
+    }
+
+    AccessApi printer() {
+        return printer;
+    }
+
+    /** Returns {@code &name=value}, or nothing if the value is null. */
+    static String parameter(String name, @Nullable String value) {
+        return value == null ? "" : "&" + name + "=" + HttpApiClient.encode(value);
+    }
+
+    /** Other users choose names and texts, which must not control the terminal. */
+    static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}&&[^\\t]]", "?");
+    }
+
+    static String nameOf(JsonNode document) {
+        return printable(document.path("group").asText() + "/"
+                + document.path("document").asText());
+    }
+
+    static String documents(long count) {
+        return count + (count == 1 ? " document" : " documents");
+    }
+
+    JsonNode get(String path) {
+        return http.sendLong("GET", ROOT + path, new byte[0], true);
+    }
+
+    String getText(String path) {
+        return http.download(ROOT + path, null);
+    }
+
+    void download(String path, Path file) {
+        http.download(ROOT + path, file);
+    }
+
+    /**
+     * Previews a change, asks for confirmation, and applies it if the preview still holds. The formats for scripts
+     * print only the last response.
+     *
+     * @param path has a query
+     * @param print prints a response
+     * @param question returns the prompt for a preview; empty if there is nothing to do
+     * @return the response to the change; empty if none was made
+     */
+    Optional<JsonNode> previewAndApply(
+            String method,
+            String path,
+            byte[] body,
+            Confirmation options,
+            Consumer<JsonNode> print,
+            Function<JsonNode, String> question) {
+        String request = ROOT + path + parameter("comment", options.comment);
+        JsonNode preview = http.sendLong(method, request, body, true);
+        boolean isForPeople = context.options().form.equals("simple");
+        boolean isShown = isForPeople || !options.isConfirmed || options.onlyShows;
+        JsonNode last = preview;
+        if (isShown) {
+            print.accept(preview);
+        }
+        try {
+            String prompt = question.apply(preview);
+            if (options.onlyShows || prompt.isEmpty()) {
+                say("Nothing was changed" + (options.onlyShows ? " (dry run)." : "."));
+                return Optional.empty();
+            }
+            ConfirmationPrompt.confirm(context.terminal(), options.isConfirmed, prompt);
+            last = apply(method, request + "&apply&plan=" + preview.path("plan").asText(), body);
+            return Optional.of(last);
+        } finally {
+            if (!isShown) {
+                print.accept(last);
+            }
+        }
+    }
+
+    private JsonNode apply(String method, String request, byte[] body) {
+        try {
+            return http.sendLong(method, request, body, false);
+        } catch (CallException e) {
+            if (!http.hasUnknownOutcome()) {
+                throw e;
+            }
+            throw new CommandException(
+                    e.exitCode(),
+                    e.getMessage() + "\n  some or all changes may have been applied: run the command again to see"
+                            + " and apply the rest");
+        }
+    }
+
+    /** Prints a line in the simple format only. */
+    void say(String line) {
+        if (context.options().form.equals("simple")) {
+            context.terminal().println(line);
+        }
+    }
+}

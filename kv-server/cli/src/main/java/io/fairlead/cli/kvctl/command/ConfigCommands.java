@@ -1,0 +1,324 @@
+package io.fairlead.cli.kvctl.command;
+
+import static io.fairlead.cli.kvctl.command.ConfigApi.documents;
+import static io.fairlead.cli.kvctl.command.ConfigApi.nameOf;
+import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.cli.kvctl.file.TempPath;
+import io.fairlead.server.common.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kvctl config}. */
+@Command(name = "config", description = "Exports, imports, clones, compares and searches configuration documents.")
+public final class ConfigCommands {
+    private static final List<String> OUTCOMES = List.of("new", "changed", "unchanged", "skipped", "conflict");
+
+    private final CommandContext context;
+
+    /** The documents that a command works on. */
+    static final class Scope {
+        @Option(
+                names = {"-n", "--namespace"},
+                paramLabel = "NAME",
+                description = "The namespace. Default: public.")
+        @Nullable
+        String namespace;
+
+        @Option(names = "--group", paramLabel = "NAME", description = "Only the documents of this group.")
+        @Nullable
+        String group;
+
+        String query() {
+            return "?" + parameter("namespace", namespace) + parameter("group", group);
+        }
+    }
+
+    /** The other side of a clone or comparison. */
+    static final class Target {
+        @Option(names = "--to-namespace", paramLabel = "NAME", description = "The target namespace. Default: the same.")
+        @Nullable
+        String namespace;
+
+        @Option(names = "--to-group", paramLabel = "NAME", description = "The target group. Default: the same.")
+        @Nullable
+        String group;
+
+        String query() {
+            if (namespace == null && group == null) {
+                throw new CommandException(
+                        CommandException.BAD_ARGUMENTS, "missing target: add --to-namespace or --to-group");
+            }
+            return parameter("toNamespace", namespace) + parameter("toGroup", group);
+        }
+    }
+
+    /** The options of an import or a clone. */
+    static final class Transfer {
+        @Option(
+                names = "--policy",
+                paramLabel = "POLICY",
+                description = "What to do if the target has a document in another state: abort (change nothing), skip"
+                        + " or overwrite. Default: abort.")
+        String policy = "abort";
+
+        @Mixin
+        ConfigApi.Confirmation confirmation = new ConfigApi.Confirmation();
+    }
+
+    public ConfigCommands(CommandContext context) {
+        this.context = context;
+    }
+
+    @Command(description = "Lists documents with their descriptions and tags.", footer = "  kvctl config list -n prod")
+    void list(@Mixin Scope scope) {
+        ConfigApi api = new ConfigApi(context);
+        JsonNode found = api.get("/documents" + scope.query());
+        List<JsonNode> rows = found.path("documents")
+                .valueStream()
+                .map(one -> printableRow(one, "group", "document", "version", "type", "tags", "description"))
+                .toList();
+        api.printer().printRows(found, rows, "group", "document", "version", "type", "tags", "description");
+    }
+
+    static JsonNode printableRow(JsonNode json, String... fields) {
+        ObjectNode row = Json.MAPPER.createObjectNode();
+        for (String field : fields) {
+            JsonNode value = json.path(field);
+            row.put(field, printable(value.isArray() ? join(value, " ") : value.asText()));
+        }
+        return row;
+    }
+
+    private static String join(JsonNode texts, String separator) {
+        return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(separator));
+    }
+
+    @Command(
+            description = "Writes the documents of a namespace or group to a ZIP file that Nacos can import too.",
+            footer = "  kvctl config export prod.zip -n prod")
+    void export(
+            @Parameters(paramLabel = "FILE", description = "The file to write.") Path file,
+            @Mixin Scope scope,
+            @Option(
+                            names = "--format",
+                            paramLabel = "VERSION",
+                            description = "v2, or v1 for old Nacos servers, which lacks types, descriptions and tags."
+                                    + " Default: v2.")
+                    @Nullable
+                    String format) {
+        ConfigApi api = new ConfigApi(context);
+        try (TempPath partial = new TempPath(Path.of(file + ".part"))) {
+            Files.createFile(partial.path());
+            api.download("/export" + scope.query() + parameter("format", format), partial.path());
+            long count;
+            try (ZipFile zip = new ZipFile(partial.path().toFile())) {
+                count = zip.stream()
+                        .filter(entry -> entry.getName().contains("/"))
+                        .count();
+            }
+            partial.moveTo(file);
+            api.printer()
+                    .printLine(
+                            Json.MAPPER
+                                    .createObjectNode()
+                                    .put("file", file.toString())
+                                    .put("documents", count),
+                            "Exported " + documents(count) + " to " + file + ".");
+        } catch (IOException e) {
+            throw new CommandException(CommandException.FAILED, "cannot write " + file + ": " + FileErrors.describe(e));
+        }
+    }
+
+    @Command(
+            name = "import",
+            description = "Imports a ZIP file that Fairlead or Nacos exported. Shows the changes and asks for"
+                    + " confirmation. Existing documents keep their history.",
+            footer = {
+                "  kvctl config import export.zip -n test --dry-run",
+                "  kvctl config import export.zip -n test --policy overwrite --yes"
+            })
+    void importArchive(
+            @Parameters(paramLabel = "FILE", description = "The file to read.") Path file,
+            @Mixin Scope scope,
+            @Mixin Transfer options) {
+        byte[] archive;
+        try {
+            archive = Files.readAllBytes(file);
+        } catch (IOException e) {
+            throw new CommandException(CommandException.FAILED, "cannot read " + file + ": " + FileErrors.describe(e));
+        }
+        transfer("/import" + scope.query(), archive, options, "Imported");
+    }
+
+    @Command(
+            name = "clone",
+            description = "Copies documents to another namespace or group. Shows the changes and asks for confirmation."
+                    + " Existing documents keep their history.",
+            footer = {
+                "  kvctl config clone -n test --to-namespace prod --policy skip",
+                "  kvctl config clone orders.yml -n test --to-namespace prod --policy overwrite"
+            })
+    void copy(
+            @Parameters(paramLabel = "DOCUMENT", arity = "0..*", description = "The names to copy. Default: all.")
+                    @Nullable
+                    List<String> names,
+            @Mixin Scope scope,
+            @Mixin Target target,
+            @Mixin Transfer options) {
+        String selection = names == null
+                ? ""
+                : names.stream().map(name -> parameter("document", name)).collect(Collectors.joining());
+        transfer("/clone" + scope.query() + target.query() + selection, new byte[0], options, "Cloned");
+    }
+
+    private void transfer(String path, byte[] body, Transfer options, String done) {
+        ConfigApi api = new ConfigApi(context);
+        api.previewAndApply(
+                        "POST",
+                        path + parameter("policy", options.policy),
+                        body,
+                        options.confirmation,
+                        report -> print(api, report),
+                        ConfigCommands::question)
+                .ifPresent(report -> api.say(done + " " + documents(written(report)) + "."));
+    }
+
+    private static long written(JsonNode report) {
+        return report.at("/counts/new").asLong() + report.at("/counts/changed").asLong();
+    }
+
+    private static String question(JsonNode preview) {
+        long conflicts = preview.at("/counts/conflict").asLong();
+        if (conflicts > 0) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "nothing was changed: the target has " + documents(conflicts) + " in another state"
+                            + "\n  add --policy skip to keep the target's, or --policy overwrite to replace them");
+        }
+        return written(preview) == 0 ? "" : "Publish " + documents(written(preview)) + "?";
+    }
+
+    private static void print(ConfigApi api, JsonNode report) {
+        List<JsonNode> rows = report.path("documents")
+                .valueStream()
+                .filter(one -> !one.path("outcome").asText().equals("unchanged"))
+                .toList();
+        api.printer()
+                .printLines(
+                        report,
+                        rows,
+                        one -> line("outcome", one),
+                        "outcome",
+                        "group",
+                        "document",
+                        "differences",
+                        "notes");
+        report.path("ignored").forEach(file -> api.say("ignored     " + printable(file.asText())));
+        api.say(OUTCOMES.stream()
+                        .map(outcome -> report.path("counts").path(outcome).asLong() + " " + outcome)
+                        .collect(Collectors.joining(", "))
+                + ".");
+    }
+
+    private static String line(String field, JsonNode document) {
+        return String.format(Locale.ROOT, "%-12s%s", document.path(field).asText(), nameOf(document))
+                + (document.has("differences") ? " (" + join(document.path("differences"), ", ") + ")" : "")
+                + (document.has("notes") ? ": " + printable(join(document.path("notes"), "; ")) : "");
+    }
+
+    @Command(
+            description = "Lists the documents that differ between two namespaces or groups. For one document, shows"
+                    + " the lines that a clone would change in the target.",
+            footer = {
+                "  kvctl config compare -n test --to-namespace prod",
+                "  kvctl config compare orders.yml -n test --to-namespace prod"
+            })
+    void compare(
+            @Parameters(
+                            paramLabel = "DOCUMENT",
+                            arity = "0..1",
+                            description = "One document, which is in DEFAULT_GROUP unless --group is given.")
+                    @Nullable
+                    String name,
+            @Mixin Scope scope,
+            @Mixin Target target) {
+        ConfigApi api = new ConfigApi(context);
+        String route = "/compare" + scope.query() + target.query();
+        if (name != null) {
+            String diff = api.getText("/documents/" + AccessApi.segment("DOCUMENT", name) + route);
+            api.printer()
+                    .printLine(
+                            Json.MAPPER.createObjectNode().put("diff", diff),
+                            diff.isEmpty()
+                                    ? "No lines differ."
+                                    : diff.lines().map(ConfigApi::printable).collect(Collectors.joining("\n")));
+            return;
+        }
+        JsonNode found = api.get(route);
+        List<JsonNode> rows = found.path("documents").valueStream().toList();
+        api.printer().printLines(found, rows, one -> line("state", one), "state", "group", "document", "differences");
+        api.say(rows.size() + " not the same, " + found.path("same").asLong() + " the same.");
+    }
+
+    @Command(
+            description = "Finds the documents whose content or description has a text, in any case.",
+            footer = {
+                "  kvctl config search db-old.internal --all-namespaces",
+                "  kvctl config search --tag payments -n prod"
+            })
+    void search(
+            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable
+                    String text,
+            @Mixin Scope scope,
+            @Option(names = "--tag", paramLabel = "TAG", description = "Only documents with this tag. May be repeated.")
+                    @Nullable
+                    List<String> tags,
+            @Option(names = "--all-namespaces", description = "Search every namespace.") boolean isEverywhere) {
+        ConfigApi api = new ConfigApi(context);
+        JsonNode found = api.get("/search" + scope.query()
+                + parameter("text", text)
+                + parameter("tags", tags == null ? null : String.join(",", tags))
+                + (isEverywhere ? "&allNamespaces" : ""));
+        api.printer()
+                .printLines(
+                        found,
+                        found.path("documents").valueStream().toList(),
+                        ConfigCommands::matchLines,
+                        "namespace",
+                        "group",
+                        "document",
+                        "lineCount");
+    }
+
+    private static String matchLines(JsonNode match) {
+        String name = printable(match.path("namespace").asText()) + "/" + nameOf(match);
+        List<String> lines = new ArrayList<>();
+        for (JsonNode line : match.path("lines")) {
+            lines.add(name + (line.path("gray").asBoolean() ? " (canary):" : ":")
+                    + line.path("line").asInt() + ": "
+                    + printable(line.path("text").asText()));
+        }
+        int more = match.path("lineCount").asInt() - lines.size();
+        if (more > 0) {
+            lines.add(name + ": and " + more + " more");
+        }
+        return lines.isEmpty() ? name : String.join("\n", lines);
+    }
+}

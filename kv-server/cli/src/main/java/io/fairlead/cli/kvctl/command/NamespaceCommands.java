@@ -1,0 +1,97 @@
+package io.fairlead.cli.kvctl.command;
+
+import static io.fairlead.cli.kvctl.command.ConfigApi.documents;
+import static io.fairlead.cli.kvctl.command.ConfigApi.nameOf;
+import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.common.CommandException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kvctl namespace}. */
+@Command(name = "namespace", description = "Manages the namespaces of configuration documents.")
+public final class NamespaceCommands {
+    private static final String[] COLUMNS = {"namespace", "displayName", "documents", "description"};
+
+    private final CommandContext context;
+
+    public NamespaceCommands(CommandContext context) {
+        this.context = context;
+    }
+
+    private static String path(String id) {
+        return "/namespaces/" + AccessApi.segment("NAMESPACE", id);
+    }
+
+    @Command(description = "Lists the namespaces with their descriptions and numbers of documents.")
+    void list() {
+        ConfigApi api = new ConfigApi(context);
+        JsonNode found = api.get("/namespaces?details");
+        if (found.at("/namespaces/0").isTextual()) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "the endpoint does not support this command: it is an older release of Fairlead");
+        }
+        print(api, found, found.path("namespaces").valueStream());
+    }
+
+    private static void print(ConfigApi api, JsonNode json, Stream<JsonNode> namespaces) {
+        api.printer()
+                .printRows(
+                        json,
+                        namespaces
+                                .map(one -> ConfigCommands.printableRow(one, COLUMNS))
+                                .toList(),
+                        COLUMNS);
+    }
+
+    @Command(
+            description =
+                    "Shows a namespace. With an option, changes its description first, and creates it if necessary.",
+            footer = "  kvctl namespace describe prod --display-name Production --description 'Changes need a ticket'")
+    void describe(
+            @Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id,
+            @Option(names = "--display-name", paramLabel = "TEXT", description = "The name for people.") @Nullable
+                    String displayName,
+            @Option(names = "--description", paramLabel = "TEXT", description = "What the namespace is for.") @Nullable
+                    String description) {
+        ConfigApi api = new ConfigApi(context);
+        String changes = parameter("displayName", displayName) + parameter("description", description);
+        JsonNode found =
+                changes.isEmpty() ? api.get(path(id)) : api.printer().change("PUT", path(id) + "?" + changes, null);
+        print(api, found, Stream.of(found));
+    }
+
+    @Command(
+            description =
+                    "Deletes a namespace with all its documents. Shows them and asks for confirmation. Their history"
+                            + " is kept, so each can be rolled back.",
+            footer = "  kvctl namespace delete feature-12 --yes")
+    void delete(
+            @Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id,
+            @Mixin ConfigApi.Confirmation confirmation) {
+        ConfigApi api = new ConfigApi(context);
+        Function<JsonNode, String> what = result -> "namespace " + id + " with "
+                + documents(result.path("documents").size());
+        api.previewAndApply(
+                        "DELETE",
+                        path(id) + "?",
+                        new byte[0],
+                        confirmation,
+                        result -> api.printer()
+                                .printLines(
+                                        result,
+                                        result.path("documents").valueStream().toList(),
+                                        one -> "delete      " + nameOf(one),
+                                        "group",
+                                        "document"),
+                        preview -> "Delete " + what.apply(preview) + "?")
+                .ifPresent(result -> api.say("Deleted " + what.apply(result) + "."));
+    }
+}

@@ -1,0 +1,54 @@
+package io.fairlead.cli.kvctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands for the documents of a namespace. */
+@Tag("extended")
+class ConfigCommandsTest {
+    private static CommandRun run(TestMember member, String command) {
+        return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
+    }
+
+    @Test
+    void an_environment_is_exported_imported_cloned_and_deleted(@TempDir Path directory) throws IOException {
+        try (TestMember member = new TestMember()) {
+            HttpTester http = new HttpTester(member.port());
+            http.send("PUT", "/config/v1/documents/a.yml?namespace=dev&tags=x", "a: dev");
+            http.send("PUT", "/config/v1/documents/a.yml?namespace=prod", "a: prod");
+            Path file = directory.resolve("dev.zip");
+            String clone = "config clone -n dev --to-namespace prod";
+
+            assertThat(run(member, "config export " + file + " -n dev").out()).startsWith("Exported 1 document");
+            assertThat(run(member, "config export " + file + " -n typo").err()).contains("has no documents");
+            assertThat(run(member, "config import " + file + " -n test").err()).contains("add --yes");
+            assertThat(run(member, "config import " + file + " -n test --yes").out())
+                    .contains("new         DEFAULT_GROUP/a.yml", "Imported 1 document.");
+            CommandRun refused = run(member, clone + " --yes");
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(refused.out()).contains("conflict    DEFAULT_GROUP/a.yml (content, tags)");
+            assertThat(run(member, "config compare a.yml -n dev --to-namespace prod")
+                            .out())
+                    .contains("-a: prod\n+a: dev");
+            assertThat(run(member, clone + " --policy overwrite --yes -w json").out())
+                    .startsWith("{\"applied\":true");
+            assertThat(run(member, "config search DEV -n prod").out())
+                    .isEqualTo("prod/DEFAULT_GROUP/a.yml:1: a: dev\n");
+            assertThat(run(member, "namespace describe prod --description Live").out())
+                    .contains("Live");
+            assertThat(run(member, "namespace delete test --yes").out())
+                    .contains("Deleted namespace test with 1 document.");
+            assertThat(run(member, "namespace list").out())
+                    .contains("dev", "Live")
+                    .doesNotContain("test");
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.fairlead.server.service.environment;
+
+import io.fairlead.server.service.configcenter.ConfigException;
+import io.fairlead.server.service.configcenter.ConfigLimits;
+import java.util.Arrays;
+
+/**
+ * How an import or a clone is carried out.
+ *
+ * @param policy what happens to documents that the target has in another state
+ * @param applies false for a preview, which writes nothing
+ * @param expectedPlan the {@linkplain TransferReport#plan plan} of a preview, which must still hold; empty for any
+ * @param comment the reason, stored in the history
+ */
+public record TransferOptions(Policy policy, boolean applies, String expectedPlan, String comment) {
+    /** Checks the length of the comment. */
+    public TransferOptions {
+        ConfigLimits.COMMENT.check(comment.length());
+    }
+
+    /** The conflict policies of Nacos. */
+    public enum Policy {
+        /** If there is a conflict, nothing is written. */
+        ABORT,
+        /** The target keeps its state of such documents. */
+        SKIP,
+        /** Such documents get a new version. */
+        OVERWRITE;
+
+        /** Returns the policy with this name, in any case. */
+        public static Policy parse(String name) {
+            return Arrays.stream(values())
+                    .filter(policy -> policy.name().equalsIgnoreCase(name))
+                    .findFirst()
+                    .orElseThrow(() -> ConfigException.invalid("policy must be ABORT, SKIP or OVERWRITE, not " + name));
+        }
+    }
+}
