@@ -61,21 +61,29 @@ final class CatalogWriteRoutes {
         Length length = node.id().isEmpty() && checks.size() <= 2 ? Length.SHORT : Length.LONG;
         return writer.write(request.caller(), node.name(), length, changes -> {
                     NodeScope scope = place(changes, node, skipsNode, service, !checks.isEmpty());
+                    // The node's checks come first, so that a service on a failing node is never available.
+                    checks.stream()
+                            .filter(check -> check.serviceId().isEmpty())
+                            .forEach(check -> putCheck(request.caller(), changes, scope, check));
                     if (service != null) {
                         changes.putService(scope, service, List.of(), true);
                     }
-                    for (CatalogCheck check : checks) {
-                        Instance holder = holderOf(request.caller(), writer, changes, scope, check);
-                        if (holder == null) {
-                            throw new WebException(
-                                    500,
-                                    "failed inserting check: Missing service registration on node \"" + node.name()
-                                            + "\"");
-                        }
-                        changes.putCheck(scope, holder, check.check(), check.description());
-                    }
+                    checks.stream()
+                            .filter(check -> !check.serviceId().isEmpty())
+                            .forEach(check -> putCheck(request.caller(), changes, scope, check));
                 })
                 .thenApply(any -> ConsulResponses.ofBoolean(true));
+    }
+
+    private void putCheck(Caller caller, CatalogChanges changes, NodeScope scope, CatalogCheck check) {
+        Instance holder = holderOf(caller, writer, changes, scope, check);
+        if (holder == null) {
+            throw new WebException(
+                    500,
+                    "failed inserting check: Missing service registration on node \""
+                            + scope.node().name() + "\"");
+        }
+        changes.putCheck(scope, holder, check.check(), check.description());
     }
 
     /**

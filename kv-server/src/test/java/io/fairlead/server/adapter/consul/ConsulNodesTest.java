@@ -186,6 +186,14 @@ class ConsulNodesTest {
     }
 
     @Test
+    void a_service_that_is_registered_with_a_failing_node_is_written_once() {
+        catalog("register", "{'Node':'down','Address':'10.15.0.1','Service':{'Service':'once'},'Check':{'Name':'c'}}");
+
+        assertThat(values("catalog/service/once", "/ModifyIndex"))
+                .isEqualTo(values("catalog/service/once", "/CreateIndex"));
+    }
+
+    @Test
     void a_registration_with_an_invalid_part_changes_nothing() {
         Answer refused = put(
                 NO_HOST,
