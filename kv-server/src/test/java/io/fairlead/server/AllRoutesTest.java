@@ -125,6 +125,7 @@ class AllRoutesTest {
                 }
                 String path = route.template()
                                 .replace("{version}", "1")
+                                .replace("{resource*}", "x/default/main/x")
                                 .replace("{file}", "x-default.yml")
                                 .replaceAll("\\{[^}]*}", "x")
                         + "?from=1&to=1&value=UP&percent=5&revision=1&enable=true"

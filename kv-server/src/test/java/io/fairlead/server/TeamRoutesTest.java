@@ -234,6 +234,7 @@ class TeamRoutesTest {
                 .replace("{profiles}", "default")
                 .replace("{label}", "public")
                 .replace("{protocol}", "dns")
+                .replace("{resource*}", object + "/default/public/" + object)
                 .replace("{file}", object + "-default.yml")
                 .replaceAll("\\{[^}]*}", object);
         String query = name.contains("/auth/v1/")

@@ -6,9 +6,9 @@ import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.service.configcenter.Author;
 import io.fairlead.server.service.configcenter.ContentType;
-import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Documents that are read as settings for Spring's clients. */
@@ -21,6 +21,8 @@ public final class SpringInput {
                 settings(ContentType.YAML, """
                         servers: &all
                           - {host: a, port: 1}
+                        spring: {config.import: 'optional:../${x:a}.yml;b/', profiles: {include: a, group.a: [b]}}
+                        url: ${servers[0].host}:${x:${y:1}}
                         others: {all: *all}
                         ---
                         spring.config.activate.on-profile: "prod & (eu | !cloud)"
@@ -32,7 +34,7 @@ public final class SpringInput {
     }
 
     private static Decoder settings(ContentType type, String sample) {
-        DocumentId id = new DocumentId("public", "DEFAULT_GROUP", "application." + type.extension());
+        String name = "application." + type.extension();
         return Decoder.ofText(
                 "spring: " + type.label(),
                 WebException.class,
@@ -48,9 +50,15 @@ public final class SpringInput {
                             null);
                     MemoryBudget memory = MemoryBudget.forHeap();
                     try (ExpansionMeter meter = new ExpansionMeter(memory)) {
-                        List<PropertySource> sources = PropertySource.of(id, version, List.of("prod"), meter);
+                        List<PropertySource> sources = new ArrayList<>();
+                        new SourceLoader(
+                                        SpringEnvironment.parse("orders", "prod"),
+                                        "public",
+                                        file -> file.name().equals(name) ? version : null,
+                                        meter)
+                                .load((document, source) -> sources.add(source));
                         for (String format : List.of("json", "yml", "properties")) {
-                            var unused = ConfigFileRenderer.render(sources, format, memory);
+                            var unused = ConfigFileRenderer.render(sources, format, true, memory);
                         }
                     } catch (LimitExceededException e) {
                         throw new WebException(413, e.getMessage());

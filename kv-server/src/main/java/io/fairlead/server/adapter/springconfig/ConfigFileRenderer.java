@@ -2,57 +2,63 @@ package io.fairlead.server.adapter.springconfig;
 
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.fairlead.server.api.http.HttpBody;
-import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.ResponseBuffer;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
-/** Renders the merged properties of an application as one file, for clients that do not use Spring. */
+/**
+ * Renders the merged properties of an application as one file, for clients that do not use Spring. Placeholders are
+ * replaced before a value is quoted, so that no value can change the structure of the file.
+ */
 final class ConfigFileRenderer {
+    private static final Pattern NUMBER = Pattern.compile("(0|-?[1-9]\\d{0,30})(\\.\\d{1,30})?");
 
     private ConfigFileRenderer() {}
 
-    /** The content type of a file with the extension {@code type}. */
-    static String contentType(String type) {
-        return switch (type) {
-            case "json" -> WebResponse.JSON;
-            case "properties" -> "text/plain; charset=utf-8";
-            default -> "application/yaml; charset=utf-8";
-        };
+    /** Replaces placeholders with the values of the sources, which are ordered from the highest precedence. */
+    static UnaryOperator<String> placeholders(List<PropertySource> sources, ExpansionMeter meter) {
+        Map<String, Object> values = new HashMap<>();
+        sources.forEach(source -> source.source().forEach(values::putIfAbsent));
+        return new Placeholders(values::get, meter)::resolve;
     }
 
     /** Renders the file; {@code type} is its extension. */
-    static HttpBody render(List<PropertySource> sources, String type, MemoryBudget memory) {
-        Map<String, Object> settings = merge(sources);
+    static HttpBody render(
+            List<PropertySource> sources, String type, boolean resolvesPlaceholders, MemoryBudget memory) {
+        boolean isYaml = type.startsWith("y");
         try (ExpansionMeter meter = new ExpansionMeter(memory);
                 ResponseBuffer buffer = new ResponseBuffer(memory)) {
+            UnaryOperator<String> resolver = resolvesPlaceholders ? placeholders(sources, meter) : text -> text;
+            Map<String, Object> settings = new LinkedHashMap<>();
+            merge(sources, !type.equals("properties")).forEach((name, value) -> {
+                Object resolved = value instanceof String text ? resolver.apply(text) : value;
+                settings.put(
+                        resolver.apply(name),
+                        isYaml && !resolved.equals(value) ? typed(resolved.toString()) : resolved);
+            });
             if (type.equals("json")) {
-                return toJson(PropertyFlattener.unflatten(settings, meter), memory);
+                return toJson(PropertyNester.nest(settings, meter), memory);
             }
             Writer out = new OutputStreamWriter(buffer, StandardCharsets.UTF_8);
-            if (type.equals("properties")) {
-                writeProperties(settings, out);
+            if (isYaml) {
+                writeYaml(PropertyNester.nest(settings, meter), out);
             } else {
-                DumperOptions options = new DumperOptions();
-                options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
-                new Yaml(options).dump(PropertyFlattener.unflatten(settings, meter), out);
+                writeProperties(settings, out);
             }
             out.flush();
             return HttpBody.of(buffer.toByteArray());
@@ -61,25 +67,43 @@ final class ConfigFileRenderer {
         }
     }
 
-    /** A list replaces another one as a whole. */
-    private static Map<String, Object> merge(List<PropertySource> sources) {
-        List<PropertySource> lowestPrecedenceFirst = new ArrayList<>(sources);
-        Collections.reverse(lowestPrecedenceFirst);
-        Map<String, Object> merged = new LinkedHashMap<>();
-        NavigableSet<String> names = new TreeSet<>();
-        for (PropertySource source : lowestPrecedenceFirst) {
-            for (String name : source.source().keySet()) {
-                int bracket = name.indexOf("[0]");
-                if (bracket >= 0) {
-                    String list = name.substring(0, bracket);
-                    Set<String> replaced = names.subSet(list + '[', list + (char) ('[' + 1));
-                    replaced.forEach(merged::remove);
-                    replaced.clear();
-                }
-            }
-            merged.putAll(source.source());
-            names.addAll(source.source().keySet());
+    /** In Config Server's YAML, <code>port: ${PORT:80}</code> becomes a number. */
+    private static Object typed(String text) {
+        if (NUMBER.matcher(text).matches()) {
+            return text.contains(".") ? new BigDecimal(text) : new BigInteger(text);
         }
+        return text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : text;
+    }
+
+    /**
+     * The names with brackets come last, and those of one source replace all that have the same text before the first
+     * bracket, so a list replaces another one as a whole.
+     *
+     * @param isNested whether a name can hold only a list or a value, so that each replaces the other
+     */
+    private static Map<String, Object> merge(List<PropertySource> sources, boolean isNested) {
+        Map<String, Object> merged = new LinkedHashMap<>();
+        Map<String, Map<String, Object>> lists = new LinkedHashMap<>();
+        for (int i = sources.size() - 1; i >= 0; i--) {
+            Map<String, Map<String, Object>> own = new LinkedHashMap<>();
+            sources.get(i).source().forEach((name, value) -> {
+                int bracket = name.indexOf('[');
+                if (bracket < 0) {
+                    merged.put(name, value);
+                    if (isNested) {
+                        lists.remove(name);
+                    }
+                } else {
+                    String list = name.substring(0, bracket);
+                    own.computeIfAbsent(list, absent -> new LinkedHashMap<>()).put(name, value);
+                    if (isNested && name.startsWith("[0]", bracket)) {
+                        merged.remove(list);
+                    }
+                }
+            });
+            lists.putAll(own);
+        }
+        lists.values().forEach(merged::putAll);
         return merged;
     }
 
@@ -95,18 +119,38 @@ final class ConfigFileRenderer {
         }
     }
 
+    /** A document that is a list or a scalar has the single property {@code document}, and gets its form back. */
+    private static void writeYaml(Map<String, ?> nested, Writer out) {
+        DumperOptions options = new DumperOptions();
+        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+        Object only = nested.size() == 1 ? nested.get("document") : null;
+        new Yaml(options).dump(only == null || only instanceof Map ? nested : only, out);
+    }
+
     private static void writeProperties(Map<String, Object> settings, Writer out) throws IOException {
-        Properties all = new Properties();
-        settings.forEach((name, value) -> all.setProperty(name, String.valueOf(value)));
-        StringWriter stored = new StringWriter();
-        all.store(stored, null);
-        List<String> lines = stored.toString()
-                .lines()
-                .filter(line -> !line.startsWith("#")) // drops the timestamp header
-                .sorted()
-                .toList();
-        for (String line : lines.isEmpty() ? List.of("") : lines) {
-            out.append(line).append('\n');
+        String separator = "";
+        for (Map.Entry<String, Object> setting : settings.entrySet()) {
+            out.append(separator)
+                    .append(escape(setting.getKey(), " \t\f:=", "#!"))
+                    .append(": ")
+                    .append(escape(setting.getValue().toString(), "", " \t\f"));
+            separator = "\n";
         }
+    }
+
+    /** Config Server escapes nothing. This escapes only what a parser of properties would read differently. */
+    private static String escape(String text, String anywhere, String atStart) {
+        StringBuilder escaped = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            if (next == '\n' || next == '\r') {
+                escaped.append(next == '\n' ? "\\n" : "\\r");
+            } else if (next == '\\' || anywhere.indexOf(next) >= 0 || (i == 0 && atStart.indexOf(next) >= 0)) {
+                escaped.append('\\').append(next);
+            } else {
+                escaped.append(next);
+            }
+        }
+        return escaped.toString();
     }
 }

@@ -24,10 +24,25 @@ final class ExpansionMeter implements AutoCloseable {
 
     /** Counts one value, map or list, with the length of its name and text. */
     void add(long length) {
-        characters += length;
         SpringLimits.VALUES.check(++values);
+        addText(length);
+    }
+
+    /** Counts text that is not a value of its own, such as what replaces a placeholder. */
+    void addText(long length) {
+        characters += length;
         SpringLimits.CHARACTERS.check(characters);
-        long missing = values * BYTES_PER_VALUE + characters * BYTES_PER_CHARACTER - account.bytes();
+        reserveFor(values);
+    }
+
+    /** Makes sure that values can be kept which were parsed, but are not counted yet. */
+    void expect(long parsed) {
+        SpringLimits.VALUES.check(parsed);
+        reserveFor(parsed);
+    }
+
+    private void reserveFor(long count) {
+        long missing = count * BYTES_PER_VALUE + characters * BYTES_PER_CHARACTER - account.bytes();
         if (missing > RESERVATION_STEP) {
             account.reserve(missing);
         }

@@ -2,10 +2,7 @@ package io.fairlead.server.adapter.springconfig;
 
 import java.util.List;
 
-/**
- * Evaluates a Spring profile expression, such as {@code prod & (eu | !cloud)}. Operators are right-associative, so
- * {@code a & b | c} means {@code a & (b | c)}; Spring requires parentheses there.
- */
+/** Evaluates a Spring profile expression, such as {@code prod & (eu | !cloud)}. */
 final class ProfileExpression {
     private final String text;
     private final List<String> active;
@@ -19,24 +16,38 @@ final class ProfileExpression {
     /**
      * Whether the active profiles satisfy the expression.
      *
+     * @throws IllegalArgumentException if it is malformed
      * @throws LimitExceededException if it exceeds the length limit, which bounds the parser's recursion
      */
     static boolean matches(String expression, List<String> active) {
         SpringLimits.PROFILE_EXPRESSION.check(expression.length());
-        return new ProfileExpression(expression.replace(" ", ""), active).parseExpression();
+        ProfileExpression parser = new ProfileExpression(expression, active);
+        boolean result = parser.parseExpression();
+        if (parser.position < expression.length()) {
+            throw parser.malformed();
+        }
+        return result;
     }
 
     private boolean parseExpression() {
-        boolean left = parseOperand();
-        if (consume('&')) {
-            boolean right = parseExpression();
-            return left && right;
+        boolean result = parseOperand();
+        boolean isConjunction = false;
+        while (consume('&')) {
+            isConjunction = true;
+            result &= parseOperand();
         }
-        if (consume('|')) {
-            boolean right = parseExpression();
-            return left || right;
+        while (!isConjunction && consume('|')) {
+            result |= parseOperand();
         }
-        return left;
+        if (position < text.length() && text.charAt(position) != ')') {
+            throw malformed();
+        }
+        return result;
+    }
+
+    private IllegalArgumentException malformed() {
+        return new IllegalArgumentException("malformed profile expression '" + text
+                + "'; each operator needs its operands, and mixing & and | needs parentheses");
     }
 
     private boolean parseOperand() {
@@ -52,12 +63,23 @@ final class ProfileExpression {
         while (position < text.length() && "&|!()".indexOf(text.charAt(position)) < 0) {
             position++;
         }
-        return active.contains(text.substring(start, position));
+        if (position == start) {
+            throw malformed();
+        }
+        return active.contains(text.substring(start, position).strip());
     }
 
     private boolean consume(char wanted) {
+        skipSpaces();
         boolean found = position < text.length() && text.charAt(position) == wanted;
         position += found ? 1 : 0;
+        skipSpaces();
         return found;
+    }
+
+    private void skipSpaces() {
+        while (position < text.length() && Character.isWhitespace(text.charAt(position))) {
+            position++;
+        }
     }
 }

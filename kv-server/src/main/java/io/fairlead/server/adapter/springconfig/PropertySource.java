@@ -2,20 +2,16 @@ package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.configcenter.ConfigException;
-import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.ContentType;
-import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentVersion;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
@@ -26,84 +22,62 @@ import org.yaml.snakeyaml.error.YAMLException;
  */
 record PropertySource(String name, Map<String, Object> source) {
     private static final int MAX_PROBLEM_LENGTH = 1_000;
-    private static final String ACTIVATION = "spring.config.activate.on-profile";
-    private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("(?m)^[#!]---[ \\t]*(?:\\R|\\z)");
 
-    /** Returns the parts of a document that are active for the profiles, highest precedence first. */
-    static List<PropertySource> of(
-            DocumentId id, DocumentVersion version, List<String> profiles, ExpansionMeter meter) {
+    /** Returns the parts of a document in their order. Its type decides how it is read, or else the extension. */
+    static List<PropertySource> parse(
+            String namespace, String name, String extension, DocumentVersion version, ExpansionMeter meter) {
+        boolean isTyped = version.type() == ContentType.PROPERTIES || version.type() == ContentType.YAML;
+        List<Map<String, Object>> parts;
         try {
-            return activeSources(
-                    id.namespace() + "/" + id.name(),
-                    version.type() == ContentType.PROPERTIES
-                            ? parseProperties(version.content(), meter)
-                            : parseYaml(version.content(), meter),
-                    profiles);
+            parts = switch (isTyped ? version.type().extension() : extension) {
+                case "properties" -> PropertiesReader.read(version.content(), meter);
+                case "xml" -> parseXml(version.content(), meter);
+                default -> parseYaml(version.content(), meter);
+            };
         } catch (IOException | YAMLException | IllegalArgumentException | ConfigException e) {
-            String problem = String.valueOf(e.getMessage());
-            throw new WebException(
-                    500,
-                    "cannot parse " + id.name() + " as Spring properties: "
-                            + problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_LENGTH)));
+            throw failure("cannot parse " + name + " as Spring properties: " + e.getMessage());
         }
-    }
-
-    private static List<PropertySource> activeSources(
-            String name, List<Map<String, Object>> parts, List<String> profiles) {
         List<PropertySource> sources = new ArrayList<>();
-        for (int i = 0; i < parts.size(); i++) {
-            Map<String, Object> part = parts.get(i);
-            if (isActive(part, profiles)) {
-                part.keySet().removeIf(setting -> setting.startsWith(ACTIVATION));
-                String number = parts.size() == 1 ? "" : " (document #" + i + ")";
-                sources.add(new PropertySource(name + number, part));
-            }
+        for (Map<String, Object> part : parts) {
+            String number = parts.size() == 1 ? "" : " (document #" + sources.size() + ")";
+            sources.add(new PropertySource(namespace + "/" + name + number, part));
         }
-        Collections.reverse(sources);
         return sources;
     }
 
-    private static boolean isActive(Map<String, Object> part, List<String> profiles) {
-        List<String> wanted = part.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(ACTIVATION))
-                .map(entry -> String.valueOf(entry.getValue()))
-                .toList();
-        SpringLimits.VALUES.check(wanted.stream()
-                .flatMapToInt(String::chars)
-                .filter(c -> c == ',')
-                .count());
-        return wanted.isEmpty()
-                || wanted.stream()
-                        .flatMap(expressions -> Stream.of(expressions.split(",", -1)))
-                        .anyMatch(one -> ProfileExpression.matches(one, profiles));
+    /** The error for a part whose meaning is not defined. Config Server responds with the same status. */
+    WebException refusal(String reason) {
+        return failure("cannot use " + name + ": " + reason);
     }
 
-    private static List<Map<String, Object>> parseProperties(String text, ExpansionMeter meter) throws IOException {
-        String[] texts = DOCUMENT_SEPARATOR.split(text, ConfigLimits.PARTS.maxInt() + 1);
-        ConfigLimits.PARTS.check(texts.length);
-        List<Map<String, Object>> parts = new ArrayList<>();
-        for (String part : texts) {
-            Properties read = new Properties();
-            read.load(new StringReader(part));
-            Map<String, Object> source = new TreeMap<>();
-            meter.add(0);
-            read.forEach((name, value) -> {
-                meter.add((long) name.toString().length() + value.toString().length());
-                source.put(name.toString(), value);
-            });
-            parts.add(source);
+    private static WebException failure(String message) {
+        return new WebException(500, message.substring(0, Math.min(message.length(), MAX_PROBLEM_LENGTH)));
+    }
+
+    /** Other XML documents can have the name of an application, and are not meant for Spring. */
+    private static List<Map<String, Object>> parseXml(String text, ExpansionMeter meter) throws IOException {
+        if (!text.contains("http://java.sun.com/dtd/properties.dtd")) {
+            return List.of();
         }
-        return parts;
+        Map<String, Object> part = new LinkedHashMap<>();
+        Properties read = new Properties();
+        // The text is decoded already, so the encoding that it declares no longer applies.
+        String body = text.replaceFirst("^<\\?xml[^>]*>", "");
+        read.loadFromXML(new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)));
+        read.forEach((name, value) -> {
+            meter.add((long) name.toString().length() + value.toString().length());
+            part.put(name.toString(), value);
+        });
+        return part.isEmpty() ? List.of() : List.of(part);
     }
 
     private static List<Map<String, Object>> parseYaml(String text, ExpansionMeter meter) {
         List<Map<String, Object>> parts = new ArrayList<>();
-        YamlReader.read(text, part -> {
-            if (!(part instanceof Map<?, ?> map)) {
-                throw new IllegalArgumentException("the top level must be a mapping of names to values");
-            }
-            parts.add(PropertyFlattener.flatten(map, meter));
-        });
+        YamlReader.read(
+                text,
+                meter,
+                part -> parts.add(PropertyFlattener.flatten(
+                        part instanceof Map<?, ?> map ? map : Map.of("document", part), meter)));
         return parts;
     }
 }

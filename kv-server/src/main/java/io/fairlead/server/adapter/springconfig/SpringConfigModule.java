@@ -39,6 +39,6 @@ public final class SpringConfigModule implements AdapterModule {
         WebRoutes routes =
                 context.routes().withStaleReads(context.replica().staleReads().defaultMaxAge());
         new SecretRoutes(new SecretService(context.replica(), context.configCenter(), keyFile)).addTo(routes);
-        new SpringRoutes(context.configCenter(), context.replica().memory()).addTo(routes);
+        new SpringRoutes(context.configCenter(), context.replica(), keyFile).addTo(routes);
     }
 }

@@ -1,62 +1,63 @@
 package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.limits.Limit;
-import io.fairlead.server.service.configcenter.DocumentId;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The applications and profiles whose properties a client requests.
  *
  * @param applications the application names; later ones take precedence
- * @param profiles the active profiles; later ones take precedence
- * @param namespace the namespace of the documents
+ * @param profiles the requested profiles; later ones take precedence
  */
-record SpringEnvironment(List<String> applications, List<String> profiles, String namespace) {
+record SpringEnvironment(List<String> applications, List<String> profiles) {
     /** The name of the documents that all applications share. */
     private static final String SHARED_APPLICATION = "application";
 
-    /** File extensions in Spring Boot's order; earlier ones take precedence. */
-    private static final List<String> EXTENSIONS = List.of(".properties", ".yml", ".yaml");
-
     /** Parses the comma-separated applications and profiles of a request. */
-    static SpringEnvironment parse(String applications, String profiles, String namespace) {
+    static SpringEnvironment parse(String applications, String profiles) {
         return new SpringEnvironment(
-                split(applications, SpringLimits.APPLICATIONS), split(profiles, SpringLimits.PROFILES), namespace);
+                split(unescape(applications), SpringLimits.APPLICATIONS), split(profiles, SpringLimits.PROFILES));
     }
 
-    /** A repeated name takes its last position, which has the highest precedence. */
-    private static List<String> split(String names, Limit limit) {
+    /** Clients write a slash in an application name or a label as {@code (_)}. */
+    static String unescape(String name) {
+        return name.replace("(_)", "/");
+    }
+
+    /** A repeated name keeps its first position. */
+    static List<String> split(String names, Limit limit) {
         Set<String> distinct = new LinkedHashSet<>();
         for (String name : names.split(",", -1)) {
-            distinct.remove(name);
-            distinct.add(name);
-            limit.check(distinct.size());
+            if (!name.isBlank()) {
+                distinct.add(name.strip());
+                limit.check(distinct.size());
+            }
         }
-        return List.copyOf(distinct);
+        return distinct.isEmpty() ? List.of(names) : List.copyOf(distinct);
     }
 
-    /**
-     * The candidate documents, highest precedence first. Profile-specific documents override those without a profile,
-     * and within each profile an application's own documents override the shared ones.
-     */
-    List<DocumentId> documents() {
-        Set<String> names = new LinkedHashSet<>(List.of(SHARED_APPLICATION));
-        names.addAll(applications);
-        return documentsOf(names, profiles);
+    /** The shared name and the applications; later ones take precedence. */
+    List<String> names() {
+        return Stream.concat(Stream.of(SHARED_APPLICATION), applications.stream())
+                .distinct()
+                .toList();
+    }
+
+    /** The documents to read first. They can name further documents and profiles. */
+    List<String> documents() {
+        return documentsOf(names(), profiles);
     }
 
     /** The candidates without the shared documents, unless only those are requested. */
-    List<DocumentId> ownDocuments() {
+    List<String> ownDocuments() {
         return documentsOf(ownNames(), profiles);
     }
 
     /** Those of {@link #ownDocuments} that apply to every profile. */
-    List<DocumentId> ownDocumentsWithoutProfile() {
+    List<String> ownDocumentsWithoutProfile() {
         return documentsOf(ownNames(), List.of());
     }
 
@@ -67,23 +68,20 @@ record SpringEnvironment(List<String> applications, List<String> profiles, Strin
         return own.isEmpty() ? applications : own;
     }
 
-    private List<DocumentId> documentsOf(Collection<String> names, List<String> active) {
-        List<String> suffixes = new ArrayList<>(List.of(""));
-        active.forEach(profile -> suffixes.add("-" + profile));
-        Set<DocumentId> documents = new LinkedHashSet<>();
-        for (String suffix : reversed(suffixes)) {
-            for (String name : reversed(names)) {
-                for (String extension : EXTENSIONS) {
-                    documents.add(new DocumentId(namespace, DocumentId.DEFAULT_GROUP, name + suffix + extension));
-                }
-            }
-        }
-        return List.copyOf(documents);
+    private static List<String> documentsOf(List<String> names, List<String> active) {
+        return Stream.concat(Stream.of(""), active.stream())
+                .flatMap(profile -> ImportedFile.inDirectory("", names, profile).stream())
+                .map(ImportedFile::name)
+                .toList();
     }
 
-    private static List<String> reversed(Collection<String> names) {
-        List<String> reversed = new ArrayList<>(names);
-        Collections.reverse(reversed);
-        return reversed;
+    /** The names under which a plain file is looked up. Here the first profile takes precedence, as in Config Server. */
+    List<String> variantsOf(String file) {
+        int dot = file.lastIndexOf('.');
+        int end = dot > file.lastIndexOf('/') ? dot : file.length();
+        return Stream.concat(profiles.stream(), Stream.of("default"))
+                .map(profile ->
+                        profile.equals("default") ? file : file.substring(0, end) + "-" + profile + file.substring(end))
+                .toList();
     }
 }

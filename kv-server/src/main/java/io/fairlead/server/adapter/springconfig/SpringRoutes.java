@@ -2,7 +2,7 @@ package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.adapter.shared.ConfigErrors;
 import io.fairlead.server.adapter.shared.ConfigRequest;
-import io.fairlead.server.adapter.shared.SharedBodies;
+import io.fairlead.server.adapter.springconfig.SpringQuery.Form;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -10,16 +10,13 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.ResponseBuffer;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.ConfigCenter;
-import io.fairlead.server.service.configcenter.ConfigClient;
-import io.fairlead.server.service.configcenter.CostlyWork;
-import io.fairlead.server.service.configcenter.DocumentId;
-import io.fairlead.server.service.configcenter.DocumentSnapshot;
-import io.fairlead.server.service.configcenter.DocumentVersion;
+import io.fairlead.server.service.secrets.KeyFile;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
@@ -27,67 +24,74 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spring Cloud Config routes: {@code /spring/orders/prod} returns the property sources, and
- * {@code /spring/orders-prod.yml} one merged file. A label selects the namespace; it follows the profiles in the first
- * form and precedes the file name in the second.
+ * Spring Cloud Config routes: {@code /spring/orders/prod} returns the property sources, {@code /spring/orders-prod.yml}
+ * one merged file, and {@code /spring/orders/prod/main/nginx.conf} a plain file. A label selects the namespace; it
+ * precedes the name of a merged file, and follows the profiles otherwise.
  */
-public final class SpringRoutes {
+final class SpringRoutes {
     private static final String ROOT = "/spring";
-    private static final Pattern FILE =
-            Pattern.compile("(?<application>.+)-(?<profiles>[^-]+)\\.(?<type>yml|yaml|properties|json)");
+    private static final String TEXT = "text/plain; charset=utf-8";
+    private static final String BINARY = "application/octet-stream";
+    private static final Pattern EXTENSION = Pattern.compile("\\.(yml|yaml|properties|json)$");
 
-    /** The format of the property sources in an environment; the other formats are file extensions. */
-    private static final String SOURCES = "sources";
-
-    private final ConfigCenter center;
+    private final Replica replica;
     private final MemoryBudget memory;
-    private final SharedBodies bodies;
+    private final SpringReader reader;
 
-    private record SelectedVersion(DocumentId id, DocumentVersion version) {
-        /** Aliases can make a short document costly. */
-        long cost() {
-            return version.heapBytes() + (version.content().indexOf('&') < 0 ? 0 : CostlyWork.SMALL_INPUT_BYTES);
+    SpringRoutes(ConfigCenter center, Replica replica, KeyFile keyFile) {
+        this.replica = replica;
+        this.memory = replica.memory();
+        this.reader = new SpringReader(center, replica, keyFile);
+    }
+
+    void addTo(WebRoutes routes) {
+        for (String path :
+                List.of("/{application}/{profiles}", "/{application}/{profiles}/{label}", "/{file}", "/{resource*}")) {
+            routes.add("GET", ROOT + path, ConfigErrors.withErrorMapping(this::get));
         }
     }
 
-    /** Creates the routes for {@code center}. */
-    public SpringRoutes(ConfigCenter center, MemoryBudget memory) {
-        this.center = center;
-        this.memory = memory;
-        this.bodies = new SharedBodies(memory);
-    }
-
-    /** Adds the routes. */
-    public void addTo(WebRoutes routes) {
-        routes.add("GET", ROOT + "/{application}/{profiles}", ConfigErrors.withErrorMapping(this::getEnvironmentOrFile))
-                .add(
-                        "GET",
-                        ROOT + "/{application}/{profiles}/{label}",
-                        ConfigErrors.withErrorMapping(this::getEnvironment))
-                .add("GET", ROOT + "/{file}", ConfigErrors.withErrorMapping(request -> getFile(request, null)));
-    }
-
-    /** Both forms have two path segments after the root; only a file has an extension. */
-    private CompletionStage<WebResponse> getEnvironmentOrFile(WebRequest request) {
-        return FILE.matcher(request.parameter("profiles")).matches()
-                ? getFile(request, request.parameter("application"))
-                : getEnvironment(request);
-    }
-
-    private CompletionStage<WebResponse> getEnvironment(WebRequest request) {
+    private CompletionStage<WebResponse> get(WebRequest request) {
+        Map<String, String> path = request.parameters();
+        if (path.containsKey("resource")) {
+            String[] parts = request.parameter("resource").split("/", 4);
+            if (parts.length < 4 || List.of(parts).contains("")) {
+                throw notFound();
+            }
+            return getPlainFile(request, SpringEnvironment.parse(parts[0], parts[1]), parts[2], parts[3]);
+        }
+        if (path.containsKey("file")) {
+            return getMergedFile(request, null, request.parameter("file"));
+        }
         String application = request.parameter("application");
-        String label = request.parameters().get("label");
-        SpringEnvironment environment =
-                SpringEnvironment.parse(application, request.parameter("profiles"), namespace(label));
-        return read(request, environment).thenCompose(found -> {
+        String profiles = request.parameter("profiles");
+        String label = path.get("label");
+        if (label == null && EXTENSION.matcher(profiles).find()) {
+            return getMergedFile(request, application, profiles);
+        }
+        return label != null && request.query().get("useDefaultLabel") != null
+                ? getPlainFile(request, SpringEnvironment.parse(application, profiles), null, label)
+                : getEnvironment(request, application, profiles, label);
+    }
+
+    private static WebException notFound() {
+        return new WebException(
+                404,
+                "path not found: use " + ROOT + "/APPLICATION/PROFILE, " + ROOT + "/APPLICATION/PROFILE/LABEL/FILE or "
+                        + ROOT + "/APPLICATION-PROFILE.yml, .properties or .json");
+    }
+
+    private CompletionStage<WebResponse> getEnvironment(
+            WebRequest request, String application, String profiles, @Nullable String label) {
+        SpringEnvironment environment = SpringEnvironment.parse(application, profiles);
+        return read(request, environment, label, Form.SOURCES, "", false).thenApply(sources -> {
             Map<String, @Nullable Object> head = new LinkedHashMap<>();
-            head.put("name", application);
-            head.put("profiles", environment.profiles());
-            head.put("label", label);
-            head.put("version", String.valueOf(found.get(0).revision()));
-            head.put("state", null);
-            return render(request, environment, found, SOURCES)
-                    .thenApply(sources -> WebResponse.of(200, WebResponse.JSON, withSources(head, sources)));
+            head.put("name", SpringEnvironment.unescape(application));
+            head.put("profiles", List.of(profiles)); // Config Server does not split them either.
+            head.put("label", label == null ? null : SpringEnvironment.unescape(label));
+            head.put("version", String.valueOf(sources.revision()));
+            head.put("state", "");
+            return WebResponse.of(200, WebResponse.JSON, withSources(head, sources.body()));
         });
     }
 
@@ -103,69 +107,47 @@ public final class SpringRoutes {
         }
     }
 
-    private CompletionStage<WebResponse> getFile(WebRequest request, @Nullable String label) {
-        Matcher file = FILE.matcher(request.parameter(label == null ? "file" : "profiles"));
-        if (!file.matches()) {
-            throw new WebException(
-                    404,
-                    "path not found: use " + ROOT + "/APPLICATION/PROFILE or " + ROOT
-                            + "/APPLICATION-PROFILE.yml, .properties or .json");
+    /** The profiles follow the last hyphen. */
+    private CompletionStage<WebResponse> getMergedFile(WebRequest request, @Nullable String label, String file) {
+        Matcher extension = EXTENSION.matcher(file);
+        int hyphen = file.lastIndexOf('-');
+        if (!extension.find() || hyphen < 1 || hyphen + 1 == extension.start()) {
+            throw notFound();
         }
         SpringEnvironment environment =
-                SpringEnvironment.parse(file.group("application"), file.group("profiles"), namespace(label));
-        String type = file.group("type");
-        return read(request, environment)
-                .thenCompose(found -> render(request, environment, found, type))
-                .thenApply(body -> WebResponse.of(200, ConfigFileRenderer.contentType(type), body));
+                SpringEnvironment.parse(file.substring(0, hyphen), file.substring(hyphen + 1, extension.start()));
+        String type = extension.group(1);
+        return read(request, environment, label, Form.MERGED_FILE, type, resolvesPlaceholders(request))
+                .thenApply(result -> WebResponse.of(200, type.equals("json") ? WebResponse.JSON : TEXT, result.body()));
     }
 
-    /**
-     * No application may start without its own documents for lack of a permission. A grant such as {@code orders-*}
-     * covers every profile of {@code orders} by accident, so it counts only if such a document is published.
-     */
-    private CompletionStage<List<DocumentSnapshot>> read(WebRequest request, SpringEnvironment environment) {
-        return center.readPermitted(
-                request.caller(),
-                environment.documents(),
-                environment.ownDocuments(),
-                environment.ownDocumentsWithoutProfile());
+    private CompletionStage<WebResponse> getPlainFile(
+            WebRequest request, SpringEnvironment environment, @Nullable String label, String name) {
+        boolean isBinary = request.headers().find("accept").orElse("").startsWith(BINARY);
+        return read(request, environment, label, Form.PLAIN_FILE, name, resolvesPlaceholders(request) && !isBinary)
+                .thenApply(result -> WebResponse.of(200, isBinary ? BINARY : TEXT, result.body()));
     }
 
-    /**
-     * All instances of an application ask for the same versions, so these are parsed and rendered once. Callers share a
-     * body only if they may read the same versions.
-     */
-    private CompletionStage<HttpBody> render(
-            WebRequest request, SpringEnvironment environment, List<DocumentSnapshot> found, String format) {
-        ConfigClient client = new ConfigRequest(request).client();
-        List<SelectedVersion> selected = found.stream()
-                .filter(DocumentSnapshot::isPublished)
-                .map(document -> new SelectedVersion(document.id(), document.forClient(client)))
-                .toList();
-        selected.forEach(one -> center.versionTracker().recordRead(one.id, client, one.version.number()));
-        List<String> profiles = environment.profiles();
-        long bytes = selected.stream().mapToLong(SelectedVersion::cost).sum()
-                + profiles.stream()
-                        .mapToLong(profile -> 56 + 2L * profile.length())
-                        .sum();
-        return bodies.get(
-                List.of(selected, profiles, format),
-                bytes,
-                () -> CostlyWork.runCharged(memory, bytes, () -> render(selected, profiles, format)));
+    private static boolean resolvesPlaceholders(WebRequest request) {
+        String value = request.query().find("resolvePlaceholders").orElse("true");
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "true", "on", "yes", "1" -> true;
+            case "false", "off", "no", "0" -> false;
+            default -> throw new WebException(400, "resolvePlaceholders must be true or false, not '" + value + "'");
+        };
     }
 
-    private HttpBody render(List<SelectedVersion> selected, List<String> profiles, String format) {
-        try (ExpansionMeter meter = new ExpansionMeter(memory)) {
-            List<PropertySource> sources = new ArrayList<>();
-            selected.forEach(one -> sources.addAll(PropertySource.of(one.id, one.version, profiles, meter)));
-            return format.equals(SOURCES)
-                    ? ConfigFileRenderer.toJson(sources, memory)
-                    : ConfigFileRenderer.render(sources, format, memory);
-        }
-    }
-
-    /** Clients write a slash in a label as {@code (_)}. */
-    private static String namespace(@Nullable String label) {
-        return label == null ? DocumentId.DEFAULT_NAMESPACE : label.replace("(_)", "/");
+    private CompletionStage<SpringReader.Result> read(
+            WebRequest request,
+            SpringEnvironment environment,
+            @Nullable String label,
+            Form form,
+            String detail,
+            boolean resolvesPlaceholders) {
+        return Labels.namespaces(replica, request.caller(), label == null ? null : SpringEnvironment.unescape(label))
+                .thenCompose(namespaces -> reader.read(
+                        request.caller(),
+                        new ConfigRequest(request).client(),
+                        new SpringQuery(environment, namespaces, form, detail, resolvesPlaceholders)));
     }
 }

@@ -1,9 +1,11 @@
 package io.fairlead.server.adapter.springconfig;
 
+import io.fairlead.server.service.configcenter.YamlText;
 import io.fairlead.server.service.configcenter.YamlValidator;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +23,7 @@ import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Reads YAML into maps and lists, straight from the parser's events. An alias shares the value of its anchor. */
@@ -33,9 +34,10 @@ final class YamlReader {
     private static final Resolver RESOLVER = new NoTimestampResolver();
     private static final Set<Tag> COLLECTION_TAGS = Set.of(Tag.MAP, Tag.SEQ, Tag.SET, Tag.OMAP, Tag.PAIRS);
 
-    private final ParserImpl parser;
+    private final Parser parser;
     private final ScalarConstructor scalars = new ScalarConstructor();
     private final Map<String, @Nullable Object> anchors = new HashMap<>();
+    private final ExpansionMeter meter;
     private long values;
 
     /** The key of a map. Keys are comparable, so that colliding hash codes do not make a map slow. */
@@ -51,14 +53,15 @@ final class YamlReader {
         }
     }
 
-    private YamlReader(String text) {
-        this.parser = new ParserImpl(new StreamReader(text), new LoaderOptions());
+    private YamlReader(String text, ExpansionMeter meter) {
+        this.parser = YamlText.parser(text);
+        this.meter = meter;
     }
 
     /** Passes each part of a document that is not empty to a visitor. */
-    static void read(String text, Consumer<Object> visitor) {
+    static void read(String text, ExpansionMeter meter, Consumer<Object> visitor) {
         YamlValidator.checkLimits(text); // Bounds the recursion here, and rejects undefined and cyclic aliases.
-        YamlReader reader = new YamlReader(text);
+        YamlReader reader = new YamlReader(text, meter);
         while (!reader.parser.checkEvent(Event.ID.StreamEnd)) {
             Object part = reader.parser.getEvent().is(Event.ID.DocumentStart) ? reader.readValue() : null;
             if (part != null) {
@@ -94,8 +97,9 @@ final class YamlReader {
         }
         Map<Object, @Nullable Object> map = new LinkedHashMap<>(4);
         List<@Nullable Object> list = new ArrayList<>();
+        Set<Key> written = new HashSet<>(); // without the keys that merging adds
         while (!parser.checkEvent(isMapping ? Event.ID.MappingEnd : Event.ID.SequenceEnd)) {
-            SpringLimits.VALUES.check(++values);
+            meter.expect(++values);
             if (!isMapping) {
                 list.add(readValue());
             } else if (parser.peekEvent() instanceof ScalarEvent key
@@ -105,7 +109,11 @@ final class YamlReader {
                 merge(merged instanceof List<?> several ? several : Collections.singletonList(merged), map);
             } else {
                 Object key = readValue();
-                map.put(new Key(String.valueOf(key), key instanceof String), readValue());
+                Key name = new Key(String.valueOf(key), key instanceof String);
+                if (!written.add(name)) {
+                    throw new IllegalArgumentException("duplicate key '" + name + "'");
+                }
+                map.put(name, readValue());
             }
         }
         parser.getEvent();
@@ -149,7 +157,8 @@ final class YamlReader {
             super(new LoaderOptions());
         }
 
-        @Nullable Object construct(ScalarEvent scalar) {
+        @Nullable
+        Object construct(ScalarEvent scalar) {
             Tag tag = tagOf(scalar);
             boolean isText = tag.equals(Tag.STR) || tag.equals(Tag.BINARY);
             if (COLLECTION_TAGS.contains(tag) || (!isText && scalar.getValue().length() > MAX_NUMBER_LENGTH)) {

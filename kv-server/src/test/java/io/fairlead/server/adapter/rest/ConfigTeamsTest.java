@@ -285,6 +285,27 @@ class ConfigTeamsTest {
     }
 
     @Test
+    void spring_labels_fall_back_but_imports_and_plain_files_need_permission() {
+        publish("orders.yml?namespace=imports", "spring.config.import: optional:other.yml");
+        publish("orders-eu.yml?namespace=imports", "spring.config.import: other.yml");
+        publish("other.yml?namespace=imports", "hidden: true");
+        user("importer", "read document orders* imports");
+
+        assertThat(get("orders", "/spring/orders/default/main").body()).contains("pool");
+        assertThat(get("orders", "/spring/orders/default/feature").status()).isEqualTo(404);
+        assertThat(get("orders", "/spring/orders/default/imports").status()).isEqualTo(403);
+        assertThat(get("importer", "/spring/orders/default/imports").json().get("propertySources"))
+                .hasSize(1);
+        assertThat(get("importer", "/spring/orders/eu/imports").body()).contains("no read permission on other.yml");
+        for (String file : List.of("other.yml", "missing.yml")) {
+            assertThat(get("importer", "/spring/orders/default/imports/" + file).status())
+                    .isEqualTo(403);
+        }
+        List.of("orders.yml", "orders-eu.yml", "other.yml")
+                .forEach(name -> teams.call("DELETE", DOCUMENTS + name + "?namespace=imports", ""));
+    }
+
+    @Test
     void spring_accepts_a_token_as_password_and_in_its_own_header() {
         String path = "/spring/orders/default";
         String token = requireNonNull(TOKENS.get("orders"));

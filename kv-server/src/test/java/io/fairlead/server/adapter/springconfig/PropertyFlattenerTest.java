@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,21 +17,30 @@ class PropertyFlattenerTest {
     private final ExpansionMeter meter = new ExpansionMeter(new MemoryBudget(1L << 30, System::nanoTime));
 
     @Test
-    void what_is_in_brackets_is_one_name() {
-        Map<String, Object> nested = PropertyFlattener.unflatten(
+    void only_a_number_in_brackets_starts_a_list() {
+        var nested = PropertyNester.nest(
                 Map.of("servers[0].host", "a", "labels[a.b].c", "d", "x[0][1]", "e", "open[f.g", "h", "[", "i"), meter);
 
         assertThat(nested)
                 .containsEntry("servers", List.of(Map.of("host", "a")))
-                .containsEntry("labels", Map.of("a.b", Map.of("c", "d")))
-                .containsEntry("open", Map.of("[f", Map.of("g", "h")))
+                .containsEntry("x", List.of(Arrays.asList(null, "e")))
+                .containsEntry("labels[a", Map.of("b]", Map.of("c", "d")))
+                .containsEntry("open[f", Map.of("g", "h"))
                 .containsEntry("[", "i");
     }
 
     @Test
+    void a_name_with_a_value_keeps_the_names_below_it_in_any_order() {
+        Map<String, Object> flat = new LinkedHashMap<>();
+        List.of("level.org.a.b", "level.org", "level.org.c.d", "ids[20260131]").forEach(name -> flat.put(name, 1));
+
+        assertThat(PropertyNester.nest(flat, meter))
+                .hasToString("{level={org=1, org.a={b=1}, org.c={d=1}}, ids[20260131]=1}");
+    }
+
+    @Test
     void a_name_with_any_number_of_parts_can_be_nested() {
-        assertThat(PropertyFlattener.unflatten(Map.of("a.".repeat(100_000), 1), meter))
-                .containsOnlyKeys("a");
+        assertThat(PropertyNester.nest(Map.of("a.".repeat(100_000), 1), meter)).containsOnlyKeys("a");
     }
 
     @Test

@@ -7,13 +7,17 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
+import java.io.StringReader;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.Yaml;
 
 /** What Spring Cloud Config's client is told. Each test has a namespace of its own, which the client calls a label. */
 class SpringRoutesTest {
@@ -108,7 +112,7 @@ class SpringRoutesTest {
 
     @Test
     void an_application_without_settings_has_none() {
-        assertThat(sources("/spring/unknown/default/nowhere")).isEmpty();
+        assertThat(sources("/spring/unknown/default/main")).isEmpty();
     }
 
     @Test
@@ -135,12 +139,12 @@ class SpringRoutesTest {
 
         assertThat(sources("/spring/orders/prod/parts"))
                 .containsExactly(
-                        "parts/orders.properties (document #1) {\"b\":\"2\"}",
+                        "parts/orders.properties (document #1) {\"" + activation + "\":\"prod\",\"b\":\"2\"}",
                         "parts/orders.properties (document #0) {\"b\":\"1\"}",
-                        "parts/orders.yml (document #1) {\"a\":2}",
+                        "parts/orders.yml (document #1) {\"" + activation + "\":\"prod & !eu\",\"a\":2}",
                         "parts/orders.yml (document #0) {\"a\":1}");
-        assertThat(sources("/spring/orders/prod,eu/parts")).noneMatch(source -> source.contains("{\"a\":2}"));
-        assertThat(sources("/spring/orders/test/parts")).anyMatch(source -> source.contains("{\"a\":3}"));
+        assertThat(sources("/spring/orders/prod,eu/parts")).noneMatch(source -> source.contains("\"a\":2}"));
+        assertThat(sources("/spring/orders/test/parts")).anyMatch(source -> source.contains("\"a\":3}"));
     }
 
     @Test
@@ -153,7 +157,7 @@ class SpringRoutesTest {
         assertThat(http.send("GET", "/spring/file/my-app-prod.json").body())
                 .isEqualTo("{\"server\":{\"port\":443,\"host\":\"h\"},\"list\":[4]}");
         assertThat(http.send("GET", "/spring/file/my-app-prod.properties").body())
-                .isEqualTo("list[0]=4\nserver.host=h\nserver.port=443\n");
+                .isEqualTo("server.port: 443\nserver.host: h\nlist[0]: 4");
         assertThat(http.send("GET", "/spring/my-app-prod.json").status()).isEqualTo(200);
         assertThat(http.send("GET", "/spring/nothing").status()).isEqualTo(404);
     }
@@ -169,6 +173,105 @@ class SpringRoutesTest {
                         .body())
                 .contains("{\"a\":\"some\"}");
         assertThat(sources("/spring/orders/default/gray")).containsExactly("gray/orders.yml {\"a\":\"all\"}");
+    }
+
+    private static Answer get(String path) {
+        return http.send("GET", "/spring/" + path);
+    }
+
+    @Test
+    void a_default_branch_is_the_default_namespace_unless_it_has_documents() {
+        publish("public", "labels.yml", "from: public");
+        assertThat(get("master/labels-default.properties").body()).isEqualTo("from: public");
+
+        publish("master", "labels.yml", "from: master");
+        publish("a,b", "labels.yml", "from: comma");
+
+        assertThat(get("master/labels-default.properties").body()).isEqualTo("from: master");
+        assertThat(get("master,main/labels-default.properties").body()).isEqualTo("from: public");
+        assertThat(get("a,b/labels-default.properties").body()).isEqualTo("from: comma");
+        assertThat(get("labels/default/feature").status()).isEqualTo(404);
+    }
+
+    @Test
+    void the_old_profile_condition_is_refused_with_its_replacement() {
+        publish("legacy", "orders.yml", "spring.profiles: dev\ndb: dev\n---\nspring.profiles: prod\ndb: prod\n");
+
+        Answer answer = get("orders/dev/legacy");
+
+        assertThat(answer.status()).isEqualTo(500);
+        assertThat(answer.body()).contains("legacy/orders.yml (document #1)", "spring.config.activate.on-profile");
+    }
+
+    @Test
+    void a_change_of_an_imported_document_is_served_at_once() {
+        publish("imports", "orders.yml", "spring.config.import: db.yml\ndb: own");
+        assertThat(get("imports/orders-default.properties").body()).endsWith("db: own");
+
+        publish("imports", "db.yml", "db: first\nspring.profiles.include: eu");
+        assertThat(get("imports/orders-default.properties").body()).contains("db: first");
+
+        publish("imports", "db-eu.yml", "db: second");
+        assertThat(get("imports/orders-default.properties").body()).contains("db: second");
+    }
+
+    @Test
+    void a_duplicate_key_that_was_not_checked_is_refused() {
+        publish("twice&validate=false", "orders.yml", "db: {url: a}\ndb: {user: b}");
+
+        assertThat(get("orders/default/twice").body()).contains("duplicate key 'db'");
+    }
+
+    @Test
+    void an_import_with_a_wildcard_is_refused() {
+        publish("wildcard", "orders.yml", "spring.config.import: '*/db.yml'");
+
+        assertThat(get("orders/default/wildcard").body()).contains("wildcards are not supported");
+    }
+
+    @Test
+    void a_plain_file_gets_the_values_of_its_placeholders() {
+        publish("plain", "orders.yml", "host: db");
+        publish("plain", "conf%2Fnginx-prod.conf", "server ${host}:${port:80} ${other};");
+
+        assertThat(get("orders/prod/plain/conf/nginx.conf").body()).isEqualTo("server db:80 ${other};");
+        assertThat(get("orders/dev/plain/conf/nginx.conf").status()).isEqualTo(404);
+    }
+
+    @Test
+    void no_value_changes_the_structure_of_a_merged_file() throws IOException {
+        publish("quoting", "orders.properties", "a=\\ \"x\": #y\\nz=C:\\\\dir\nb=${a}\npin=${none:0123}");
+        String value = " \"x\": #y\nz=C:\\dir";
+        Map<String, String> expected = Map.of("a", value, "b", value, "pin", "0123");
+        Properties properties = new Properties();
+
+        properties.load(
+                new StringReader(get("quoting/orders-default.properties").body()));
+
+        assertThat(properties).isEqualTo(expected);
+        assertThat(new Yaml().<Object>load(get("quoting/orders-default.yml").body()))
+                .isEqualTo(expected);
+        assertThat(get("quoting/orders-default.json").json().get("b").asText()).isEqualTo(value);
+    }
+
+    @Test
+    void placeholders_that_expand_too_far_are_rejected() {
+        publish(
+                "doubling",
+                "orders.properties",
+                IntStream.range(0, 40)
+                        .mapToObj(i -> "a%d=${a%d}${a%d}\n".formatted(i, i + 1, i + 1))
+                        .collect(Collectors.joining("", "", "a40=" + "x".repeat(1_000))));
+
+        assertThat(get("doubling/orders-default.json").body()).contains("spring_characters");
+    }
+
+    @Test
+    void properties_without_a_type_are_read_by_their_extension() {
+        publish("untyped&type=text", "orders.properties", "a=b");
+
+        assertThat(sources("/spring/orders/default/untyped"))
+                .containsExactly("untyped/orders.properties {\"a\":\"b\"}");
     }
 
     @Test
