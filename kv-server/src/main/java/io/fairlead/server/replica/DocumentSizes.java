@@ -30,7 +30,7 @@ public record DocumentSizes(int maxRequestBytes) {
      * of the history, and JSON's escapes can double each of them.
      */
     public int writeBytes() {
-        return Math.min(MAX_WRITE_BYTES, 6 * contentBytes());
+        return Math.min(MAX_WRITE_BYTES, 6 * contentBytes() + OTHER_FIELDS_BYTES);
     }
 
     /** The limit of a write. No client can send an atomic write, so the etcd API keeps its own limit for all keys. */

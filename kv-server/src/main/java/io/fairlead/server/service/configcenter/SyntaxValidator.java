@@ -94,9 +94,9 @@ final class SyntaxValidator {
             throw syntaxError(
                     type,
                     at == null ? "unknown position" : TextPosition.format(at.getLineNr(), at.getColumnNr()),
-                    e.getOriginalMessage().equals("Unknown token")
+                    (e.getOriginalMessage().equals("Unknown token")
                             ? "unexpected text; expected KEY = VALUE or [TABLE], with strings in quotes"
-                            : e.getOriginalMessage());
+                            : e.getOriginalMessage()) + likelyCause(text));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -127,6 +127,17 @@ final class SyntaxValidator {
         public synchronized @Nullable Object put(Object key, Object value) {
             return null;
         }
+    }
+
+    /** Names what a copy from a web page or a chat leaves behind, because a parser reports only the consequence. */
+    static String likelyCause(String text) {
+        if (text.stripLeading().startsWith("```")) {
+            return "; remove the Markdown code fence (```)";
+        }
+        int space = text.indexOf('\u00A0');
+        return space < 0
+                ? ""
+                : "; " + TextPosition.formatIndex(text, space) + " has a no-break space (U+00A0), which is not a space here";
     }
 
     static ConfigException syntaxError(ContentType type, String position, String problem) {

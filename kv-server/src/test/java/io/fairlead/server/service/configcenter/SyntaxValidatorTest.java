@@ -76,6 +76,8 @@ class SyntaxValidatorTest {
     void errors_name_the_cause() {
         assertWrong(ContentType.YAML, "version: @project.version@\n", "line 1, column 10", "in quotes", "Maven");
         assertWrong(ContentType.YAML, "a: 1\r\nb: \u0081\n", "line 2, column 4", "U+0081");
+        assertWrong(ContentType.YAML, "a:\u00A01\nb: 2\n", "line 1, column 3 has a no-break space");
+        assertWrong(ContentType.JSON, "```json\n{}\n```\n", "Markdown code fence");
         assertWrong(ContentType.TOML, "a = word\n", "line 1", "strings in quotes");
     }
 

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 public record SourceFile(Path path, String charset, boolean validates, Consumer<String> notes) {
     /** Opens the text, without its byte order mark. */
     BufferedReader open() throws IOException {
-        if (charset.isEmpty() && isUtf8()) {
-            // An export may be larger than the heap.
+        if (charset.isEmpty() && Files.isRegularFile(path) && isUtf8()) {
+            // An export may be larger than the heap. A pipe can be read only once.
             BufferedReader in = Files.newBufferedReader(path);
             do {
                 in.mark(1);
@@ -45,7 +45,8 @@ public record SourceFile(Path path, String charset, boolean validates, Consumer<
         }
     }
 
-    String text() throws IOException {
+    /** Returns the whole text. */
+    public String text() throws IOException {
         try (Reader in = open()) {
             StringWriter text = new StringWriter();
             in.transferTo(text);
