@@ -8,6 +8,7 @@ import io.fairlead.server.TestMember;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Input as people and their tools write it is stored intact, or refused with the cause. */
@@ -77,6 +78,26 @@ class DocumentInputTest {
         assertThat(http.send("POST", "/registry/v1/releases", release).status()).isEqualTo(400);
         http.send("POST", "/registry/v1/releases?validate=false", release);
         assertThat(read("APP.JSON")).isEqualTo("{,}");
+    }
+
+    @Test
+    @Tag("extended")
+    void the_largest_documents_can_be_searched_and_cloned() {
+        String text = "x".repeat(member.replica().documentSizes().contentBytes());
+        for (int i = 0; i < 4; i++) {
+            assertThat(http.send("PUT", DOCUMENTS + i + "?namespace=large", text)
+                            .status())
+                    .isEqualTo(200);
+        }
+
+        assertThat(http.send("GET", "/nacos/v1/cs/configs?search=blur&tenant=large&pageNo=1&pageSize=10")
+                        .json()
+                        .path("pageItems"))
+                .hasSize(4);
+        assertThat(http.send("POST", "/config/v1/clone?namespace=large&toNamespace=copy&apply")
+                        .status())
+                .isEqualTo(200);
+        assertThat(read("3?namespace=copy").length()).isEqualTo(text.length());
     }
 
     @Test

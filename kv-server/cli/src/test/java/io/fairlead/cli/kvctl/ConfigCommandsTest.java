@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +18,22 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigCommandsTest {
     private static CommandRun run(TestMember member, String command) {
         return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
+    }
+
+    @Test
+    void a_file_is_decoded_and_checked_unless_the_check_is_skipped(@TempDir Path directory) throws IOException {
+        try (TestMember member = new TestMember()) {
+            Path file = Files.writeString(directory.resolve("A.JSON"), "{} // 订单", Charset.forName("GBK"));
+
+            assertThat(run(member, "config put " + file).err()).contains("GB18030", "invalid json", "--no-validate");
+            assertThat(run(member, "config put " + file + " --no-validate -n dev")
+                            .out())
+                    .contains("A.JSON is at version 1");
+            assertThat(new HttpTester(member.port())
+                            .send("GET", "/config/v1/documents/A.JSON?namespace=dev")
+                            .body())
+                    .isEqualTo("{} // 订单");
+        }
     }
 
     @Test

@@ -26,9 +26,6 @@ import java.util.function.Predicate;
 
 /** Searches the readable documents of a namespace by name, details and content. A page includes content, so it is streamed. */
 record ConfigSearch(Replica replica, ConfigCenter center) {
-    /** Few enough that the largest documents fit into one read. */
-    private static final int DOCUMENTS_PER_READ = 4;
-
     CompletionStage<WebResponse> search(NacosHttpRequest request) {
         Predicate<String> name = wildcard(request.param("dataId"));
         Predicate<String> group = wildcard(request.param("group"));
@@ -132,14 +129,11 @@ record ConfigSearch(Replica replica, ConfigCenter center) {
             if (position == ids.size() || text.length() >= CHUNK_BYTES) {
                 return completedFuture(true);
             }
-            return center.read(
-                            Caller.SERVER, ids.subList(position, Math.min(ids.size(), position + DOCUMENTS_PER_READ)))
-                    .thenCompose(documents -> {
-                        documents.stream()
-                                .takeWhile(any -> text.length() < CHUNK_BYTES)
-                                .forEach(this::append);
-                        return fill();
-                    });
+            // One at a time, because two large documents with canary releases can exceed the limit of a read.
+            return center.read(Caller.SERVER, ids.get(position)).thenCompose(document -> {
+                append(document);
+                return fill();
+            });
         }
 
         private void append(DocumentSnapshot one) {

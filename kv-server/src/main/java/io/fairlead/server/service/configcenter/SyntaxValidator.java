@@ -95,8 +95,9 @@ final class SyntaxValidator {
                     type,
                     at == null ? "unknown position" : TextPosition.format(at.getLineNr(), at.getColumnNr()),
                     (e.getOriginalMessage().equals("Unknown token")
-                            ? "unexpected text; expected KEY = VALUE or [TABLE], with strings in quotes"
-                            : e.getOriginalMessage()) + likelyCause(text));
+                                    ? "unexpected text; expected KEY = VALUE or [TABLE], with strings in quotes"
+                                    : e.getOriginalMessage())
+                            + likelyCause(text));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -137,7 +138,8 @@ final class SyntaxValidator {
         int space = text.indexOf('\u00A0');
         return space < 0
                 ? ""
-                : "; " + TextPosition.formatIndex(text, space) + " has a no-break space (U+00A0), which is not a space here";
+                : "; " + TextPosition.formatIndex(text, space)
+                        + " has a no-break space (U+00A0), which is not a space here";
     }
 
     static ConfigException syntaxError(ContentType type, String position, String problem) {

@@ -56,7 +56,11 @@ public final class YamlText extends StreamReader {
     public void forward(int length) {
         for (int end = Math.min(text.length(), index + length); index < end; index++) {
             char c = text.charAt(index);
-            if (c == '\n' || c == '\u0085' || c == '\u2028' || c == '\u2029' || (c == '\r' && peek(1) != '\n' && peek(1) != 0)) {
+            if (c == '\n'
+                    || c == '\u0085'
+                    || c == '\u2028'
+                    || c == '\u2029'
+                    || (c == '\r' && peek(1) != '\n' && peek(1) != 0)) {
                 line++;
                 column = 0;
             } else if (c != '\uFEFF' && !Character.isLowSurrogate(c)) {

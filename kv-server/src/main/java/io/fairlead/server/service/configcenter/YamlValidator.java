@@ -65,7 +65,8 @@ public final class YamlValidator {
         try {
             new YamlValidator(text, rejectsDuplicateKeys).readParts();
         } catch (MarkedYAMLException e) {
-            throw SyntaxValidator.syntaxError(ContentType.YAML, position(e.getProblemMark()), explain(e) + SyntaxValidator.likelyCause(text));
+            throw SyntaxValidator.syntaxError(
+                    ContentType.YAML, position(e.getProblemMark()), explain(e) + SyntaxValidator.likelyCause(text));
         } catch (YAMLException e) {
             throw ConfigException.invalid("invalid yaml: " + e.getMessage());
         }

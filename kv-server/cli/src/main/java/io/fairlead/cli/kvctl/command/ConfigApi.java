@@ -68,6 +68,11 @@ final class ConfigApi {
         return http.sendLong("GET", ROOT + path, new byte[0], true);
     }
 
+    /** Publishing the same content again changes nothing, so the request can be repeated. */
+    JsonNode put(String path, byte[] body) {
+        return http.sendLong("PUT", ROOT + path, body, true);
+    }
+
     String getText(String path) {
         return http.download(ROOT + path, null);
     }

@@ -26,7 +26,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kvctl config}. */
-@Command(name = "config", description = "Exports, imports, clones, compares and searches configuration documents.")
+@Command(
+        name = "config",
+        description = "Publishes, exports, imports, clones, compares and searches configuration documents.")
 public final class ConfigCommands {
     private static final List<String> OUTCOMES = List.of("new", "changed", "unchanged", "skipped", "conflict");
 
@@ -95,6 +97,11 @@ public final class ConfigCommands {
                 .map(one -> printableRow(one, "group", "document", "version", "type", "tags", "description"))
                 .toList();
         api.printer().printRows(found, rows, "group", "document", "version", "type", "tags", "description");
+    }
+
+    @Command(description = "Publishes a file as a document.", footer = "  kvctl config put orders.yml -n prod")
+    void put(@Mixin Publication publication) {
+        publication.run(context);
     }
 
     static JsonNode printableRow(JsonNode json, String... fields) {

@@ -1,0 +1,81 @@
+package io.fairlead.cli.kvctl.command;
+
+import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.cli.kvctl.file.SourceFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The options and the work of {@code kvctl config put}. */
+final class Publication {
+    @Parameters(paramLabel = "FILE", description = "The file to publish.")
+    Path file = Path.of("");
+
+    @Option(names = "--name", paramLabel = "NAME", description = "The name of the document. Default: that of the file.")
+    @Nullable
+    String name;
+
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            description = "The namespace. Default: public.")
+    @Nullable
+    String namespace;
+
+    @Option(names = "--group", paramLabel = "NAME", description = "The group. Default: DEFAULT_GROUP.")
+    @Nullable
+    String group;
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "yaml, json, properties, toml or text. Default: by the extension of the name.")
+    @Nullable
+    String type;
+
+    @Option(names = "--comment", paramLabel = "TEXT", description = "The reason, which is stored in the history.")
+    @Nullable
+    String comment;
+
+    @Option(
+            names = "--charset",
+            paramLabel = "NAME",
+            description = "The charset of the file, such as GBK or ISO-8859-1. By default it is detected.")
+    String charset = "";
+
+    @Option(names = "--no-validate", description = "Skip the syntax check.")
+    boolean skipsValidation;
+
+    void run(CommandContext context) {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "not a file: " + file);
+        }
+        String text;
+        try {
+            text = new SourceFile(file, charset, !skipsValidation, context.terminal()::warn).text();
+        } catch (IOException e) {
+            throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
+        }
+        ConfigApi api = new ConfigApi(context);
+        JsonNode published = api.put(
+                "/documents/" + HttpApiClient.encode(name == null ? String.valueOf(file.getFileName()) : name)
+                        + "?validate=" + !skipsValidation + parameter("namespace", namespace)
+                        + parameter("group", group)
+                        + parameter("type", type) + parameter("comment", comment),
+                text.getBytes(StandardCharsets.UTF_8));
+        api.printer()
+                .printLine(
+                        published,
+                        ConfigApi.nameOf(published) + " is at version "
+                                + published.path("version").asLong() + ".");
+    }
+}
