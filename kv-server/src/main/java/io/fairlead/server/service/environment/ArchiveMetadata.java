@@ -5,7 +5,7 @@ import io.fairlead.server.service.configcenter.ConfigLimits;
 import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentSummary;
-import java.io.StringReader;
+import io.fairlead.server.service.configcenter.YamlText;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
 import org.yaml.snakeyaml.events.CollectionEndEvent;
@@ -25,6 +23,7 @@ import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.representer.Representer;
 
 /**
@@ -119,16 +118,15 @@ final class ArchiveMetadata {
 
     /** Returns the entries by {@link #pathOf}. Reads events, because a YAML tree is 100 times as large as its text. */
     static Map<String, Item> parse(String text) {
-        // The time that the YAML scanner takes is quadratic in the length of a line.
         text.lines().forEach(line -> ArchiveLimits.METADATA_LINE.check(line.length()));
-        LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(ArchiveLimits.METADATA.maxInt());
         Map<String, Item> items = new LinkedHashMap<>();
         Map<String, String> fields = new HashMap<>();
         String key = null;
         int depth = 0;
         try {
-            for (Event event : new Yaml(new SafeConstructor(options)).parse(new StringReader(text))) {
+            Parser parser = YamlText.parser(text);
+            while (!parser.checkEvent(Event.ID.StreamEnd)) {
+                Event event = parser.getEvent();
                 if (event instanceof ScalarEvent scalar && depth == 3 && key == null) {
                     key = scalar.getValue();
                     continue;

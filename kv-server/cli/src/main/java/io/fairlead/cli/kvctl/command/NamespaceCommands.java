@@ -29,7 +29,9 @@ public final class NamespaceCommands {
         return "/namespaces/" + AccessApi.segment("NAMESPACE", id);
     }
 
-    @Command(description = "Lists the namespaces with their descriptions and numbers of documents.")
+    @Command(
+            description = "Lists the namespaces with their descriptions and numbers of documents.",
+            footer = "  kvctl namespace list")
     void list() {
         ConfigApi api = new ConfigApi(context);
         JsonNode found = api.get("/namespaces?details");
