@@ -1,8 +1,8 @@
 package io.fairlead.server.adapter.springconfig;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.ResponseBuffer;
 import java.io.IOException;
@@ -20,6 +20,8 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
 
 /**
  * Renders the merged properties of an application as one file, for clients that do not use Spring. Placeholders are
@@ -27,6 +29,18 @@ import org.yaml.snakeyaml.Yaml;
  */
 final class ConfigFileRenderer {
     private static final Pattern NUMBER = Pattern.compile("(0|-?[1-9]\\d{0,30})(\\.\\d{1,30})?");
+
+    private enum EmptyValue {
+        INSTANCE
+    }
+
+    private static final class EmptyValueRepresenter extends Representer {
+        EmptyValueRepresenter(DumperOptions options) {
+            super(options);
+            setDefaultFlowStyle(options.getDefaultFlowStyle());
+            representers.put(EmptyValue.class, value -> representScalar(Tag.NULL, ""));
+        }
+    }
 
     private ConfigFileRenderer() {}
 
@@ -67,8 +81,11 @@ final class ConfigFileRenderer {
         }
     }
 
-    /** In Config Server's YAML, <code>port: ${PORT:80}</code> becomes a number. */
+    /** In Config Server's YAML, <code>port: ${PORT:80}</code> becomes a number, and <code>${NAME:}</code> nothing. */
     private static Object typed(String text) {
+        if (text.isEmpty()) {
+            return EmptyValue.INSTANCE;
+        }
         if (NUMBER.matcher(text).matches()) {
             return text.contains(".") ? new BigDecimal(text) : new BigInteger(text);
         }
@@ -109,13 +126,11 @@ final class ConfigFileRenderer {
 
     static HttpBody toJson(Object value, MemoryBudget memory) {
         try (ResponseBuffer buffer = new ResponseBuffer(memory)) {
-            Json.MAPPER
-                    .writer()
-                    .without(SerializationFeature.WRAP_EXCEPTIONS)
-                    .writeValue(new OutputStreamWriter(buffer, StandardCharsets.UTF_8), value);
+            Json.MAPPER.writeValue(new OutputStreamWriter(buffer, StandardCharsets.UTF_8), value);
             return HttpBody.of(buffer.toByteArray());
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            // Jackson wraps what the buffer throws at a limit.
+            throw e.getCause() instanceof LimitExceededException limit ? limit : new UncheckedIOException(e);
         }
     }
 
@@ -124,7 +139,8 @@ final class ConfigFileRenderer {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         Object only = nested.size() == 1 ? nested.get("document") : null;
-        new Yaml(options).dump(only == null || only instanceof Map ? nested : only, out);
+        new Yaml(new EmptyValueRepresenter(options), options)
+                .dump(only == null || only instanceof Map ? nested : only, out);
     }
 
     private static void writeProperties(Map<String, Object> settings, Writer out) throws IOException {

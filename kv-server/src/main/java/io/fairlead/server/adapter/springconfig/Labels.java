@@ -1,12 +1,16 @@
 package io.fairlead.server.adapter.springconfig;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.configcenter.DocumentId;
+import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.NamespaceLookup;
+import io.fairlead.server.service.environment.NamespaceStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,8 +36,15 @@ final class Labels {
         if (!labels.contains(label)) {
             candidates.add(label); // The name of a namespace can contain commas.
         }
-        return NamespaceLookup.withDocuments(replica, caller, candidates)
+        return NamespaceLookup.existing(replica, caller, candidates, Labels::keysOf)
                 .thenApply(existing -> existing.contains(label) ? List.of(label) : select(labels, existing));
+    }
+
+    private static List<KeyRange> keysOf(String namespace) {
+        KeyRange documents = new DocumentScope(namespace, Optional.empty(), Optional.empty()).range();
+        return DEFAULT_BRANCHES.contains(namespace)
+                ? List.of(documents)
+                : List.of(documents, NamespaceStore.descriptionKey(namespace));
     }
 
     private static List<String> select(List<String> labels, List<String> existing) {
@@ -45,9 +56,7 @@ final class Labels {
                 namespaces.add(0, DocumentId.DEFAULT_NAMESPACE);
             } else {
                 throw new WebException(
-                        404,
-                        "no such label: " + label
-                                + "; use a namespace that has documents, or main for the default one");
+                        404, "no such label: " + label + "; use the name of a namespace, or main for the default one");
             }
         }
         return namespaces.stream().distinct().toList();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PropertyNester {
     /** A larger number is more probably the key of a map, and would need a long list of nulls. */
-    private static final Pattern STEP = Pattern.compile("\\.(?=[^.\\[])|\\[(0|[1-9]\\d{0,5})](?=$|[.\\[])");
+    private static final Pattern STEP = Pattern.compile("\\.(?=[^.\\[])|\\[(0|[1-9]\\d{0,4})](?=$|[.\\[])");
 
     private final ExpansionMeter meter;
     private final Node root = new Node();
@@ -106,21 +106,23 @@ final class PropertyNester {
         node.value = value;
     }
 
+    /** Only maps, lists and gaps are counted here; the values were counted when they were read. */
     private Node child(Node parent, String name) {
-        return parent.named.computeIfAbsent(name, absent -> {
+        if (parent.named.isEmpty()) {
             meter.add(name.length());
-            return new Node();
-        });
+        }
+        return parent.named.computeIfAbsent(name, absent -> new Node());
     }
 
     private Node element(Node parent, int index) {
         while (parent.indexed.size() <= index) {
-            meter.addText(4);
+            if (parent.indexed.isEmpty() || parent.indexed.size() < index) {
+                meter.add(0);
+            }
             parent.indexed.add(null);
         }
         Node element = parent.indexed.get(index);
         if (element == null) {
-            meter.add(0);
             element = new Node();
             parent.indexed.set(index, element);
         }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,9 @@ final class SourceLoader {
 
         boolean isActive() {
             List<String> active = profiles;
+            // Each placeholder can evaluate the conditions again.
+            onPlatform.forEach(one -> meter.addText(one.length()));
+            onProfile.forEach(one -> meter.addText(one.length()));
             try {
                 return onPlatform.stream()
                                 .allMatch(one -> CloudPlatform.parse(one).equals(platform))
@@ -147,13 +151,11 @@ final class SourceLoader {
 
     /** If {@code a.yml} imports {@code b.yml}, then {@code b-prod.yml} also overrides {@code a-prod.yml}. */
     private static void promoteProfileVariants(Part from, Part to) {
-        for (Part part : from.late) {
-            if (part.file.isProfileSpecific() && !part.isPromoted) {
-                part.isPromoted = true;
-                to.late.add(part);
-            }
-        }
-        from.late.removeAll(new HashSet<>(to.late));
+        Predicate<Part> isMoved = part -> part.file.isProfileSpecific() && !part.isPromoted;
+        List<Part> moved = from.late.stream().filter(isMoved).toList();
+        from.late.removeIf(isMoved);
+        moved.forEach(part -> part.isPromoted = true);
+        to.late.addAll(moved);
     }
 
     /** Lowest precedence first. Locations that semicolons join share one order of profiles. */

@@ -214,6 +214,11 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
         return new String(DocumentScope.withHistory(List.of(id), false).get(0).from(), UTF_8) + "deleted";
     }
 
+    /** {@return the key that exists from the creation of a namespace until its deletion} */
+    public static KeyRange descriptionKey(String id) {
+        return keyRange(DESCRIPTIONS + id);
+    }
+
     private static KeyRange keyRange(String key) {
         return KeyRange.of(key.getBytes(UTF_8));
     }

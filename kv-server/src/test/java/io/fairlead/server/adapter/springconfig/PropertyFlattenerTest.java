@@ -39,6 +39,14 @@ class PropertyFlattenerTest {
     }
 
     @Test
+    void json_that_exceeds_the_memory_budget_reports_the_limit() {
+        MemoryBudget small = new MemoryBudget(1 << 20, System::nanoTime);
+
+        assertThatThrownBy(() -> ConfigFileRenderer.toJson(Map.of("a", "x".repeat(4 << 20)), small))
+                .isInstanceOf(LimitExceededException.class);
+    }
+
+    @Test
     void a_name_with_any_number_of_parts_can_be_nested() {
         assertThat(PropertyNester.nest(Map.of("a.".repeat(100_000), 1), meter)).containsOnlyKeys("a");
     }

@@ -194,6 +194,15 @@ class SpringRoutesTest {
     }
 
     @Test
+    void a_namespace_that_was_created_is_a_label_before_it_has_documents() {
+        assertThat(http.send("POST", "/nacos/v1/console/namespaces?customNamespaceId=new&namespaceName=new")
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(sources("/spring/orders/default/new")).isEmpty();
+    }
+
+    @Test
     void the_old_profile_condition_is_refused_with_its_replacement() {
         publish("legacy", "orders.yml", "spring.profiles: dev\ndb: dev\n---\nspring.profiles: prod\ndb: prod\n");
 
