@@ -73,7 +73,13 @@ final class DataAgeTracker {
                 long age = System.currentTimeMillis() - millis;
                 if (millis > 0 && age >= 0) {
                     staleReads.confirm(replica.nanoTime() - TimeUnit.MILLISECONDS.toNanos(age));
+                    latest = new Confirmation(millis, store.appliedIndex());
                 }
+            }
+            if (staleReads.defaultMaxAge().isZero()) {
+                // This run does not flush regularly, so a crash could bring back permissions that were revoked long
+                // ago.
+                Files.delete(file);
             }
         } catch (IOException | NumberFormatException e) {
             LOG.debug("the age of the store is unknown until a quorum is reachable: {}", e.toString());

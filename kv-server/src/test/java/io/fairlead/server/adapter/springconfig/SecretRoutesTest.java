@@ -91,6 +91,8 @@ class SecretRoutesTest {
         teams.call("PUT", "/config/v1/documents/orders.yml", "password: '{cipher}" + value + "'");
 
         assertThat(post("decrypt", "{cipher}" + value, orders).body()).isEqualTo("clear-text");
+        assertThat(http.send("GET", "/spring/orders/default", "", orders).body())
+                .contains("clear-text");
         Answer refused = post("decrypt/orders/default", value, Teams.as("billing"));
         assertThat(refused.status()).isEqualTo(403);
         assertThat(post("decrypt", "0".repeat(64), Teams.as("billing")).body()).isEqualTo(refused.body());
