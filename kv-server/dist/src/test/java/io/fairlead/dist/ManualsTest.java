@@ -2,6 +2,7 @@ package io.fairlead.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.cli.kvctl.Kvctl;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.ManualShell;
 import io.fairlead.server.TestMember;
@@ -171,7 +172,7 @@ class ManualsTest {
         int dns = FreePort.next();
         try (TestMember member =
                 new TestMember("--enable-v2", "--dns-port=" + dns, "--zookeeper-port=" + FreePort.next())) {
-            return new ManualShell(directory, Map.of())
+            return new ManualShell(directory, Map.of("kvctl", Kvctl.class.getName()))
                     .type("export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=127.0.0.1:2379\n"
                             .concat(commands)
                             .replaceAll("\\b2379\\b", String.valueOf(member.port()))
