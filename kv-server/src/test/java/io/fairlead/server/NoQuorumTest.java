@@ -70,7 +70,8 @@ class NoQuorumTest {
     }
 
     private void assertServesStale(HttpTester http) {
-        for (String path : List.of(SPRING, "/spring/orders-default.yml", NACOS, DOCUMENT + "?stale")) {
+        for (String path :
+                List.of(SPRING, SPRING + "/main", "/spring/orders-default.yml", NACOS, DOCUMENT + "?stale")) {
             Answer answer = http.send("GET", path, "", ORDERS);
             assertThat(answer.body()).as(path).contains(value);
             assertThat(ageOf(answer)).as(path).isPositive();
