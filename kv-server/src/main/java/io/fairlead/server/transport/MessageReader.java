@@ -109,8 +109,7 @@ final class MessageReader {
     }
 
     /** Returns the framing error, if any. Nothing can be read after an error. */
-    @Nullable
-    RpcError error() {
+    @Nullable RpcError error() {
         return error;
     }
 

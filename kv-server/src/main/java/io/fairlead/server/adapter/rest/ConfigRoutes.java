@@ -112,6 +112,9 @@ public final class ConfigRoutes {
     /** Reports a charset other than UTF-8, so that the user can notice a wrong detection. */
     private static WebResponse changeResponse(ChangeResult changed, DocumentDraft draft) {
         ObjectNode json = ConfigJson.of(changed);
+        if (changed.id().name().matches(".*\\.(?!yml$|yaml$|properties$)(?i:yml|yaml|properties)")) {
+            json.put("note", "Spring clients find a document only if its extension is in lower case");
+        }
         if (!draft.charset().equals(StandardCharsets.UTF_8)) {
             json.put("charset", draft.charset().name());
         }

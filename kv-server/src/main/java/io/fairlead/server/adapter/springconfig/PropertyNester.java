@@ -25,11 +25,9 @@ final class PropertyNester {
         final Map<String, Node> named = new LinkedHashMap<>(2);
         final List<@Nullable Node> indexed = new ArrayList<>();
 
-        @Nullable
-        Object value;
+        @Nullable Object value;
 
-        @Nullable
-        Object toValue() {
+        @Nullable Object toValue() {
             if (value != null) {
                 return value;
             }

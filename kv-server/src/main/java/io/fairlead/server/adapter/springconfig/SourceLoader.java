@@ -33,8 +33,7 @@ final class SourceLoader {
 
     interface Documents {
         /** Returns null if there is no such document. */
-        @Nullable
-        DocumentVersion find(ImportedFile file);
+        @Nullable DocumentVersion find(ImportedFile file);
     }
 
     private final class Part {

@@ -157,8 +157,7 @@ final class YamlReader {
             super(new LoaderOptions());
         }
 
-        @Nullable
-        Object construct(ScalarEvent scalar) {
+        @Nullable Object construct(ScalarEvent scalar) {
             Tag tag = tagOf(scalar);
             boolean isText = tag.equals(Tag.STR) || tag.equals(Tag.BINARY);
             if (COLLECTION_TAGS.contains(tag) || (!isText && scalar.getValue().length() > MAX_NUMBER_LENGTH)) {

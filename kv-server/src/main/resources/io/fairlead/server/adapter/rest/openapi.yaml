@@ -2471,6 +2471,9 @@ components:
           allOf:
             - $ref: '#/components/schemas/Version'
           description: The active canary release, if any. Absent in the response that starts it.
+        note:
+          type: string
+          description: In the response to a publication, says that Spring clients will not find a name such as `orders.YML`.
         warning:
           type: string
           description: In the response to a change, says that the clients of the canary release do not get it.

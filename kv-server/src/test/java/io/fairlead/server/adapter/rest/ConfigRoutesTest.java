@@ -59,6 +59,12 @@ class ConfigRoutesTest {
     }
 
     @Test
+    void a_name_that_spring_clients_will_not_find_is_noted() {
+        assertThat(done("PUT", "upper.YML", "a: 1").path("note").asText()).contains("lower case");
+        assertThat(done("PUT", "lower.yml", "a: 1").has("note")).isFalse();
+    }
+
+    @Test
     void malformed_records_affect_only_themselves() {
         done("PUT", "good?namespace=bad", "1");
         store("bad/doc/DEFAULT_GROUP/no-action", "{\"current\":{\"number\":1,\"type\":\"text\",\"content\":\"\"}}");

@@ -31,8 +31,7 @@ final class ConfigApi {
         boolean isConfirmed;
 
         @Option(names = "--comment", paramLabel = "TEXT", description = "The reason, which is stored in the history.")
-        @Nullable
-        String comment;
+        @Nullable String comment;
     }
 
     ConfigApi(CommandContext context) {

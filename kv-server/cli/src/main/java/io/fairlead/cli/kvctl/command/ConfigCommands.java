@@ -40,12 +40,10 @@ public final class ConfigCommands {
                 names = {"-n", "--namespace"},
                 paramLabel = "NAME",
                 description = "The namespace. Default: public.")
-        @Nullable
-        String namespace;
+        @Nullable String namespace;
 
         @Option(names = "--group", paramLabel = "NAME", description = "Only the documents of this group.")
-        @Nullable
-        String group;
+        @Nullable String group;
 
         String query() {
             return "?" + parameter("namespace", namespace) + parameter("group", group);
@@ -55,12 +53,10 @@ public final class ConfigCommands {
     /** The other side of a clone or comparison. */
     static final class Target {
         @Option(names = "--to-namespace", paramLabel = "NAME", description = "The target namespace. Default: the same.")
-        @Nullable
-        String namespace;
+        @Nullable String namespace;
 
         @Option(names = "--to-group", paramLabel = "NAME", description = "The target group. Default: the same.")
-        @Nullable
-        String group;
+        @Nullable String group;
 
         String query() {
             if (namespace == null && group == null) {
@@ -128,8 +124,7 @@ public final class ConfigCommands {
                             paramLabel = "VERSION",
                             description = "v2, or v1 for old Nacos servers, which lacks types, descriptions and tags."
                                     + " Default: v2.")
-                    @Nullable
-                    String format) {
+                    @Nullable String format) {
         ConfigApi api = new ConfigApi(context);
         try (TempPath partial = new TempPath(Path.of(file + ".part"))) {
             Files.createFile(partial.path());
@@ -184,8 +179,7 @@ public final class ConfigCommands {
             })
     void copy(
             @Parameters(paramLabel = "DOCUMENT", arity = "0..*", description = "The names to copy. Default: all.")
-                    @Nullable
-                    List<String> names,
+                    @Nullable List<String> names,
             @Mixin Scope scope,
             @Mixin Target target,
             @Mixin Transfer options) {
@@ -262,8 +256,7 @@ public final class ConfigCommands {
                             paramLabel = "DOCUMENT",
                             arity = "0..1",
                             description = "One document, which is in DEFAULT_GROUP unless --group is given.")
-                    @Nullable
-                    String name,
+                    @Nullable String name,
             @Mixin Scope scope,
             @Mixin Target target) {
         ConfigApi api = new ConfigApi(context);
@@ -291,12 +284,10 @@ public final class ConfigCommands {
                 "  kvctl config search --tag payments -n prod"
             })
     void search(
-            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable
-                    String text,
+            @Parameters(paramLabel = "TEXT", arity = "0..1", description = "The text to look for.") @Nullable String text,
             @Mixin Scope scope,
             @Option(names = "--tag", paramLabel = "TAG", description = "Only documents with this tag. May be repeated.")
-                    @Nullable
-                    List<String> tags,
+                    @Nullable List<String> tags,
             @Option(names = "--all-namespaces", description = "Search every namespace.") boolean isEverywhere) {
         ConfigApi api = new ConfigApi(context);
         JsonNode found = api.get("/search" + scope.query()

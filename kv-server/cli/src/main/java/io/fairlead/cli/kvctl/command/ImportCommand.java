@@ -56,8 +56,7 @@ public final class ImportCommand implements Runnable {
             paramLabel = "FILE",
             description = "The source: NAME.jsonl, NAME.yaml, NAME.properties or a directory, in the format of 'kvctl"
                     + " export'.")
-    @Nullable
-    Path file;
+    @Nullable Path file;
 
     @Option(names = "--dry-run", description = "Print how many keys would change, without changing them.")
     boolean onlyCounts;

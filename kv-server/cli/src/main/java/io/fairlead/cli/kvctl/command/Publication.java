@@ -21,30 +21,25 @@ final class Publication {
     Path file = Path.of("");
 
     @Option(names = "--name", paramLabel = "NAME", description = "The name of the document. Default: that of the file.")
-    @Nullable
-    String name;
+    @Nullable String name;
 
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAME",
             description = "The namespace. Default: public.")
-    @Nullable
-    String namespace;
+    @Nullable String namespace;
 
     @Option(names = "--group", paramLabel = "NAME", description = "The group. Default: DEFAULT_GROUP.")
-    @Nullable
-    String group;
+    @Nullable String group;
 
     @Option(
             names = "--type",
             paramLabel = "TYPE",
             description = "yaml, json, properties, toml or text. Default: by the extension of the name.")
-    @Nullable
-    String type;
+    @Nullable String type;
 
     @Option(names = "--comment", paramLabel = "TEXT", description = "The reason, which is stored in the history.")
-    @Nullable
-    String comment;
+    @Nullable String comment;
 
     @Option(
             names = "--charset",

@@ -105,8 +105,7 @@ abstract class GatewayClient implements Caller {
     }
 
     /** Returns the client's {@code grpc-timeout} header, or null if there is none. */
-    @Nullable
-    String timeout() {
+    @Nullable String timeout() {
         return null;
     }
 
