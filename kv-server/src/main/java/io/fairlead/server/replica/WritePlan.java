@@ -63,6 +63,11 @@ public final class WritePlan {
         }
     }
 
+    /** Returns a caller without a rate limit, for the further steps of a request whose first step has been counted. */
+    public static Caller counted(Caller client) {
+        return client == Caller.SERVER ? client : new CountedCaller(client);
+    }
+
     /** Creates an empty plan for one request. */
     public WritePlan(Replica replica, Caller client) {
         this.replica = replica;

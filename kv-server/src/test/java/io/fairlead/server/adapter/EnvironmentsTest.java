@@ -16,6 +16,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -160,6 +161,27 @@ class EnvironmentsTest {
                         .at("/counts/unchanged")
                         .asInt())
                 .isEqualTo(2000);
+    }
+
+    @Test
+    void a_rate_limit_does_not_stop_a_clone_halfway() {
+        for (int i = 0; i < 20; i++) {
+            publish(i + "?namespace=slow", "x".repeat(130_000));
+        }
+        teams.user("slow", "write namespace slow", "write namespace slow2");
+        String[] slow = Teams.bearer(teams.token("slow", "slow"));
+        Base64.Encoder base64 = Base64.getEncoder();
+        teams.call(
+                "POST",
+                "/v3/kv/put",
+                "{\"key\":\"%s\",\"value\":\"%s\"}"
+                        .formatted(
+                                base64.encodeToString("@sys/limits/user/slow".getBytes(UTF_8)),
+                                base64.encodeToString("requests=4".getBytes(UTF_8))));
+
+        assertThat(http.send("POST", API + "clone?namespace=slow&toNamespace=slow2&apply", "", slow)
+                        .body())
+                .contains("\"applied\":true");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.WritePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public record DocumentScanner(Replica replica) {
     /** Returns the content that documents had when they were listed for this caller, which checked its permissions. */
     public CompletionStage<List<String>> contents(Caller caller, List<DocumentSummary> listed) {
         return replica.read(
-                caller,
+                WritePlan.counted(caller),
                 Need.NOTHING,
                 Freshness.LOCAL,
                 Length.LONG,

@@ -14,6 +14,7 @@ import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.WritePlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -81,7 +82,7 @@ public final class PagedScan<T> {
     /** Reads the next page. The first is linearizable, and applies the caller's permissions to the whole scan. */
     public CompletionStage<Page<T>> next() {
         return isAuthorized
-                ? replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::read)
+                ? replica.read(WritePlan.counted(caller), Need.NOTHING, Freshness.LOCAL, Length.LONG, this::read)
                 : replica.read(caller, need, Freshness.LINEARIZABLE, Length.LONG, this::read);
     }
 

@@ -321,7 +321,7 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
                     if (!options.applies()) {
                         return completedFuture(deletion);
                     }
-                    Caller counted = new WritePlan(replica, caller).caller(); // A rate limit must not stop it halfway.
+                    Caller counted = WritePlan.counted(caller); // A rate limit must not stop it halfway.
                     return deleteAll(counted, documents, options.comment())
                             .thenCompose(any -> markDeleted(counted, id))
                             .thenApply(any -> deletion);

@@ -81,7 +81,7 @@ class ConfigRightsTest {
         assertThat(as("auditor", "PUT", "/registry/v1/services/x/instances/x", "[")
                         .status())
                 .isEqualTo(403);
-        assertThat(as("editor", "PUT", path, "]".repeat(800_000)).body()).contains("config_document_bytes");
+        assertThat(as("editor", "PUT", path, "]".repeat(3_000_000)).body()).contains("config_document_bytes");
     }
 
     private static Answer as(String user, String method, String path, String body) {
