@@ -116,11 +116,16 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, NacosTra
 
     private CompletionStage<Boolean> publish(NacosHttpRequest request) {
         NacosConfigService.rejectUnsupported(request::param);
+        // Clients send this header only for a beta release, whereas some always send the parameters.
+        if (request.headers().get("betaIps") != null
+                && request.longHeader("betaIps").isBlank()) {
+            throw new IllegalArgumentException("the header betaIps is empty; leave it out to publish to all clients");
+        }
         NacosConfigService.Publication publication = new NacosConfigService.Publication(
                 requireNonNullElse(request.form().get("content"), ""),
                 request.param("type"),
                 request.header("casMd5"),
-                request.form().find("betaIps").orElseGet(() -> request.longHeader("betaIps")),
+                request.longHeader("betaIps"),
                 request.param("tag"),
                 NacosConfigService.details(request.form()::get));
         return documents

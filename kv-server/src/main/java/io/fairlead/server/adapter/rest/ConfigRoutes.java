@@ -32,6 +32,7 @@ public final class ConfigRoutes {
     private static final String DOCUMENTS = ROOT + "/documents";
     private static final String DOCUMENT = DOCUMENTS + "/{document}";
     private static final String GRAY = DOCUMENT + "/gray";
+    private static final String CONTENT_PARAMETERS = " type validate description tags application";
 
     private final ConfigCenter center;
     private final MemoryBudget memory;
@@ -49,36 +50,47 @@ public final class ConfigRoutes {
 
     /** Adds the routes. */
     public void addTo(WebRoutes routes) {
-        add(routes, "GET", ROOT + "/events", this::events);
-        add(routes, "GET", DOCUMENTS, this::list);
-        add(routes, "GET", DOCUMENT, this::read);
-        add(routes.forDocuments(), "PUT", DOCUMENT, this::publish);
-        add(routes, "DELETE", DOCUMENT, configRequest -> changeResponse(center.delete(configRequest.edit())));
-        add(routes, "GET", DOCUMENT + "/events", this::events);
-        add(routes, "GET", DOCUMENT + "/history", this::history);
-        add(routes, "GET", DOCUMENT + "/history/{version}", this::version);
-        add(routes, "GET", DOCUMENT + "/diff", this::diff);
-        add(routes, "POST", DOCUMENT + "/rollback", this::rollback);
-        add(routes.forDocuments(), "PUT", GRAY, this::releaseGray);
-        add(routes, "DELETE", GRAY, configRequest -> changeResponse(center.withdrawGray(configRequest.edit())));
-        add(
+        addRead(routes, ROOT + "/events", this::events);
+        addRead(routes, DOCUMENTS, this::list);
+        addRead(routes, DOCUMENT, this::read);
+        addChange(routes.forDocuments(), "PUT", DOCUMENT, CONTENT_PARAMETERS, this::publish);
+        addChange(routes, "DELETE", DOCUMENT, "", configRequest -> changeResponse(center.delete(configRequest.edit())));
+        addRead(routes, DOCUMENT + "/events", this::events);
+        addRead(routes, DOCUMENT + "/history", this::history);
+        addRead(routes, DOCUMENT + "/history/{version}", this::version);
+        addRead(routes, DOCUMENT + "/diff", this::diff);
+        addChange(routes, "POST", DOCUMENT + "/rollback", " to", this::rollback);
+        addChange(routes.forDocuments(), "PUT", GRAY, CONTENT_PARAMETERS + " label address percent", this::releaseGray);
+        addChange(
+                routes, "DELETE", GRAY, "", configRequest -> changeResponse(center.withdrawGray(configRequest.edit())));
+        addChange(
                 routes,
                 "POST",
                 GRAY + "/promote",
+                "",
                 configRequest -> changeResponse(center.promoteGray(configRequest.edit())));
     }
 
-    private static void add(
+    private static void addRead(
+            WebRoutes routes, String path, Function<ConfigRequest, CompletionStage<WebResponse>> handler) {
+        routes.withStaleReads(Duration.ZERO)
+                .add("GET", path, ConfigErrors.withErrorMapping(request -> handler.apply(new ConfigRequest(request))));
+    }
+
+    /** Refuses other parameters: with a misspelled namespace or rule, the change would reach the wrong clients. */
+    private static void addChange(
             WebRoutes routes,
             String method,
             String path,
+            String moreParameters,
             Function<ConfigRequest, CompletionStage<WebResponse>> handler) {
-        WebRoutes table = method.equals("GET") ? routes.withStaleReads(Duration.ZERO) : routes;
-        table.add(method, path, ConfigErrors.withErrorMapping(request -> handler.apply(new ConfigRequest(request))));
+        routes.add(method, path, ConfigErrors.withErrorMapping(request -> {
+            EnvironmentRoutes.refuseUnknown(request, "namespace group comment known client format" + moreParameters);
+            return handler.apply(new ConfigRequest(request));
+        }));
     }
 
     private CompletionStage<WebResponse> publish(ConfigRequest configRequest) {
-        configRequest.refuseGrayRule();
         return configRequest
                 .draft(center)
                 .thenCompose(draft -> center.publish(configRequest.publication(), draft)
@@ -93,7 +105,6 @@ public final class ConfigRoutes {
     }
 
     private CompletionStage<WebResponse> rollback(ConfigRequest configRequest) {
-        configRequest.refuseGrayRule();
         long to = configRequest.request().query().number("to", 0, 1, Long.MAX_VALUE);
         if (to == 0) {
             throw new WebException(
@@ -101,7 +112,14 @@ public final class ConfigRoutes {
                     "missing parameter 'to': add the version to restore, for example to=7;"
                             + " GET .../history lists the versions");
         }
-        return changeResponse(center.rollback(configRequest.edit(), to));
+        return center.rollback(configRequest.edit(), to).thenApply(result -> {
+            ObjectNode json = ConfigJson.of(result.change());
+            if (result.wasGray()) {
+                json.put("note", "version " + to + " was a canary (gray) release, and is now published to all clients");
+            }
+            return ConfigJson.response(json)
+                    .withHeader("etag", etag(result.change().version()));
+        });
     }
 
     private static CompletionStage<WebResponse> changeResponse(CompletionStage<ChangeResult> change) {

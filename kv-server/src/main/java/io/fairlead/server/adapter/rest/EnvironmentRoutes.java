@@ -58,13 +58,9 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
 
     /** Rejects other parameters than the given ones: a mistyped group would select a whole namespace. */
     static WebHandler accepting(String parameters, WebHandler handler) {
-        List<String> known = List.of(parameters.split(" ", -1));
         return ConfigErrors.withErrorMapping(request -> {
+            refuseUnknown(request, parameters);
             for (Map.Entry<String, String> field : request.query().all()) {
-                if (!known.contains(field.getKey())) {
-                    throw ConfigException.invalid(
-                            "unknown parameter '" + field.getKey() + "': this route takes " + String.join(", ", known));
-                }
                 if (field.getKey().matches("(?i)(to)?(namespace|group)|document|plan")
                         && field.getValue().isBlank()) {
                     throw ConfigException.invalid("the parameter '" + field.getKey() + "' is empty");
@@ -72,6 +68,17 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
             }
             return handler.handle(request);
         });
+    }
+
+    /** Fails if a request has other query parameters than these, which are separated by spaces. */
+    static void refuseUnknown(WebRequest request, String parameters) {
+        List<String> known = List.of(parameters.split(" ", -1));
+        for (Map.Entry<String, String> field : request.query().all()) {
+            if (!known.contains(field.getKey())) {
+                throw ConfigException.invalid("unknown parameter '" + RegistryJson.excerpt(field.getKey())
+                        + "': this route takes " + String.join(", ", known));
+            }
+        }
     }
 
     static TransferOptions options(RequestFields query, String defaultComment) {

@@ -12,6 +12,7 @@ import io.fairlead.server.service.configcenter.DocumentSummary;
 import io.fairlead.server.service.environment.Namespace;
 import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.environment.TransferOptions;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** REST routes to list, describe and delete namespaces: {@code /config/v1/namespaces/...}. */
@@ -20,7 +21,7 @@ record NamespaceRoutes(NamespaceStore namespaces, MemoryBudget memory) {
     private static final String ONE = ALL + "/{namespace}";
 
     void addTo(WebRoutes routes) {
-        routes.add("GET", ALL, ConfigErrors.withErrorMapping(this::list));
+        routes.withStaleReads(Duration.ZERO).add("GET", ALL, ConfigErrors.withErrorMapping(this::list));
         routes.add("GET", ONE, ConfigErrors.withErrorMapping(this::get));
         routes.add("PUT", ONE, EnvironmentRoutes.accepting("displayName description", this::describe));
         routes.add("DELETE", ONE, EnvironmentRoutes.accepting("apply plan comment", this::delete));

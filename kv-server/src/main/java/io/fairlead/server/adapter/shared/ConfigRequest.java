@@ -119,18 +119,6 @@ public record ConfigRequest(WebRequest request) {
                 request.query().number("percent", 0, 1, 100));
     }
 
-    /** Fails if a request that affects all clients has a rule, which its sender would expect to apply. */
-    public void refuseGrayRule() {
-        for (String name : List.of("label", "address", "percent")) {
-            if (request.query().get(name) != null) {
-                throw new WebException(
-                        400,
-                        "the parameter '" + name + "' applies only to a canary (gray) release, and this request would"
-                                + " reach all clients; use PUT .../gray");
-            }
-        }
-    }
-
     /** The client identity for gray releases, from {@code ?client=orders-1&label=canary} or the equivalent headers. */
     public ConfigClient client() {
         return ConfigClient.of(

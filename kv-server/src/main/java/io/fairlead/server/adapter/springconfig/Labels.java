@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * read, because that is the only status after which Spring's client tries its next label.
  */
 final class Labels {
-    /** They stand for the default namespace, unless a namespace of that name has documents. */
+    /** They stand for the default namespace, unless a namespace of that name has documents that Spring reads. */
     private static final Set<String> DEFAULT_BRANCHES = Set.of("main", "master");
 
     private Labels() {}
@@ -41,10 +41,11 @@ final class Labels {
     }
 
     private static List<KeyRange> keysOf(String namespace) {
-        KeyRange documents = new DocumentScope(namespace, Optional.empty(), Optional.empty()).range();
-        return DEFAULT_BRANCHES.contains(namespace)
-                ? List.of(documents)
-                : List.of(documents, NamespaceStore.descriptionKey(namespace));
+        if (DEFAULT_BRANCHES.contains(namespace)) {
+            return List.of(
+                    new DocumentScope(namespace, Optional.of(DocumentId.DEFAULT_GROUP), Optional.empty()).range());
+        }
+        return List.of(DocumentScope.of(namespace).range(), NamespaceStore.descriptionKey(namespace));
     }
 
     private static List<String> select(List<String> labels, List<String> existing) {

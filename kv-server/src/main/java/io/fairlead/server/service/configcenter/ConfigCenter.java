@@ -143,8 +143,11 @@ public final class ConfigCenter {
         return documents.prepare(edit, base -> base.publish(draft.type(), draft.content()));
     }
 
+    /** The result of a rollback, and whether the restored version had been a canary (gray) release. */
+    public record Rollback(ChangeResult change, boolean wasGray) {}
+
     /** Republishes the content of an earlier version, even if the document has been deleted. */
-    public CompletionStage<ChangeResult> rollback(EditRequest edit, long number) {
+    public CompletionStage<Rollback> rollback(EditRequest edit, long number) {
         return authorizeEdits(edit.caller(), List.of(edit.id()))
                 .thenCompose(allowed -> version(edit.caller(), edit.id(), number))
                 .thenCompose(old -> {
@@ -152,10 +155,11 @@ public final class ConfigCenter {
                         throw ConfigException.invalid("cannot roll back to version " + number + ": it has no content");
                     }
                     return applyEdit(
-                            edit,
-                            base -> base.withDefaultComment("rolled back to version " + number)
-                                    .withDetailsIfDeleted(old)
-                                    .publish(old.type(), old.content()));
+                                    edit,
+                                    base -> base.withDefaultComment("rolled back to version " + number)
+                                            .withDetailsIfDeleted(old)
+                                            .publish(old.type(), old.content()))
+                            .thenApply(change -> new Rollback(change, old.rule() != null));
                 });
     }
 

@@ -110,6 +110,9 @@ final class ArchiveReader implements DocumentSource {
         }
         // The metadata shows where the export begins. Without it, the last folder of each file is its group.
         Optional<String> root = metadataFiles.stream().findFirst().map(ArchiveReader::folderOf);
+        if (root.isEmpty()) {
+            requireOneRoot(files);
+        }
         for (ZipDirectory.Entry entry : files) {
             String path = lastNames(entry, 2);
             ArchiveMetadata.Item item = described.remove(path);
@@ -125,9 +128,25 @@ final class ArchiveReader implements DocumentSource {
                 .forEach(path -> ignored.add(path + ": listed in " + ArchiveMetadata.FILE + ", but has no file"));
         if (unchecked.isEmpty()) {
             throw ConfigException.invalid("invalid Nacos export: expected a zip archive with files named "
-                    + group.orElse("GROUP") + "/dataId");
+                    + group.orElse("GROUP") + "/dataId" + (ignored.isEmpty() ? "" : "; " + ignored.get(0)));
         }
         return unchecked;
+    }
+
+    /** Otherwise a subfolder would become a group, or two environments would be merged. */
+    private static void requireOneRoot(List<ZipDirectory.Entry> files) {
+        Map<String, String> examples = new LinkedHashMap<>();
+        for (ZipDirectory.Entry entry : files) {
+            String path = entry.path();
+            if (path.contains("/")) {
+                examples.putIfAbsent(
+                        path.substring(0, path.length() - lastNames(entry, 2).length()), path);
+            }
+            if (examples.size() > 1) {
+                throw ConfigException.invalid("cannot tell the groups of " + String.join(" and ", examples.values())
+                        + ": all files must be named GROUP/dataId within one folder");
+            }
+        }
     }
 
     private void add(File file, Optional<String> group) {

@@ -2473,7 +2473,9 @@ components:
           description: The active canary release, if any. Absent in the response that starts it.
         note:
           type: string
-          description: In the response to a publication, says that Spring clients will not find a name such as `orders.YML`.
+          description: >-
+            In the response to a change, says that Spring clients will not find a name such as `orders.YML`, or that
+            a rollback has published a canary version to all clients.
         warning:
           type: string
           description: In the response to a change, says that the clients of the canary release do not get it.

@@ -69,7 +69,13 @@ class CanarySafetyTest {
     void a_rule_that_is_empty_or_in_the_wrong_place_publishes_nothing() {
         http.send("PUT", DOCUMENTS + "refused.yml", "v: old");
 
-        for (String rest : List.of("/gray", "/gray?label=&address=,", "?percent=5", "?label=canary")) {
+        for (String rest : List.of(
+                "/gray",
+                "/gray?label=&address=,",
+                "?percent=5",
+                "?label=canary",
+                "?percnt=5",
+                "/gray?label=a&adress=10.0.0.1")) {
             assertThat(http.send("PUT", DOCUMENTS + "refused.yml" + rest, "v: new")
                             .status())
                     .as(rest)
@@ -81,6 +87,9 @@ class CanarySafetyTest {
                     .as(rule)
                     .isEqualTo(400);
         }
+        assertThat(http.send("POST", NACOS + "refused.yml&content=new", "", "betaIps", "")
+                        .status())
+                .isEqualTo(400);
         assertThat(isSelected("refused")).isFalse();
     }
 
@@ -97,5 +106,10 @@ class CanarySafetyTest {
                         .json()
                         .findValuesAsText("publishType"))
                 .containsExactly("gray", "formal");
+        assertThat(http.send("POST", DOCUMENTS + "back.yml/rollback?to=2")
+                        .json()
+                        .path("note")
+                        .asText())
+                .contains("is now published to all clients");
     }
 }

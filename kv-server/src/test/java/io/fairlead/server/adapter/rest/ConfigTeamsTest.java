@@ -139,7 +139,7 @@ class ConfigTeamsTest {
                                 "POST",
                                 "/registry/v1/releases",
                                 "{\"documents\":[{\"name\":\"single.txt\",\"content\":\"5\",\"type\":\"text\"}]}"),
-                        as("single", "DELETE", path + "?user=root&author=root", "")))
+                        as("single", "DELETE", path + "?client=root", "")))
                 .allSatisfy(
                         answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(200));
         assertThat(get("single", path + "/history").json().findValuesAsText("user"))

@@ -182,6 +182,7 @@ class SpringRoutesTest {
     @Test
     void a_default_branch_is_the_default_namespace_unless_it_has_documents() {
         publish("public", "labels.yml", "from: public");
+        publish("master&group=OTHER", "labels.yml", "from: another group");
         assertThat(get("master/labels-default.properties").body()).isEqualTo("from: public");
 
         publish("master", "labels.yml", "from: master");

@@ -85,7 +85,14 @@ class ArchiveReaderTest {
     void two_environments_in_one_archive_are_refused() throws IOException {
         byte[] archive = zip(UTF_8, "dev/G/a", "1", "prod/G/a", "2");
 
-        assertThatThrownBy(() -> read(archive)).hasMessageContaining("twice, as dev/G/a and prod/G/a");
+        assertThatThrownBy(() -> read(archive)).hasMessageContaining("dev/G/a and prod/G/a");
+    }
+
+    @Test
+    void a_subfolder_does_not_become_a_group() throws IOException {
+        byte[] archive = zip(UTF_8, "G/a", "1", "G/common/b", "2");
+
+        assertThatThrownBy(() -> read(archive)).hasMessageContaining("G/a and G/common/b");
     }
 
     @Test
