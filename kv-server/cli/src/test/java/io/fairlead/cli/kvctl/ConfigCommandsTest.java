@@ -60,6 +60,8 @@ class ConfigCommandsTest {
                     .startsWith("{\"applied\":true");
             assertThat(run(member, "config search DEV -n prod").out())
                     .isEqualTo("prod/DEFAULT_GROUP/a.yml:1: a: dev\n");
+            http.send("PUT", "/config/v1/documents/a.yml/gray?namespace=prod&percent=5", "a: some");
+            assertThat(run(member, "config list -n prod").out()).contains("a.yml", "canary 3");
             assertThat(run(member, "namespace describe prod --description Live").out())
                     .contains("Live");
             assertThat(run(member, "namespace delete test --yes").out())

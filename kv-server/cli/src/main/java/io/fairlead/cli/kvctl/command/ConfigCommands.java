@@ -90,9 +90,14 @@ public final class ConfigCommands {
         JsonNode found = api.get("/documents" + scope.query());
         List<JsonNode> rows = found.path("documents")
                 .valueStream()
-                .map(one -> printableRow(one, "group", "document", "version", "type", "tags", "description"))
+                .<JsonNode>map(one -> printableRow(one, "group", "document", "version", "type", "tags", "description")
+                        .put(
+                                "canary",
+                                one.has("gray")
+                                        ? "canary " + one.at("/gray/version").asText()
+                                        : ""))
                 .toList();
-        api.printer().printRows(found, rows, "group", "document", "version", "type", "tags", "description");
+        api.printer().printRows(found, rows, "group", "document", "version", "type", "tags", "description", "canary");
     }
 
     @Command(description = "Publishes a file as a document.", footer = "  kvctl config put orders.yml -n prod")
@@ -100,7 +105,7 @@ public final class ConfigCommands {
         publication.run(context);
     }
 
-    static JsonNode printableRow(JsonNode json, String... fields) {
+    static ObjectNode printableRow(JsonNode json, String... fields) {
         ObjectNode row = Json.MAPPER.createObjectNode();
         for (String field : fields) {
             JsonNode value = json.path(field);

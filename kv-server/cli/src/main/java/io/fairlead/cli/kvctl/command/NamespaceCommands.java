@@ -48,7 +48,7 @@ public final class NamespaceCommands {
                 .printRows(
                         json,
                         namespaces
-                                .map(one -> ConfigCommands.printableRow(one, COLUMNS))
+                                .<JsonNode>map(one -> ConfigCommands.printableRow(one, COLUMNS))
                                 .toList(),
                         COLUMNS);
     }
