@@ -107,7 +107,8 @@ record ConsulCatalogJson(String datacenter) {
                         network + family, object().put("Address", address).put("Port", instance.primaryPort()));
             }
         }
-        if (!tagged.isEmpty()) {
+        // The last release always sent this field, and its instances have no node.
+        if (!tagged.isEmpty() || link == null) {
             json.set("TaggedAddresses", tagged);
         }
         json.set("Meta", Json.MAPPER.valueToTree(instance.metadata()));

@@ -90,7 +90,7 @@ final class SpringRoutes {
             head.put("profiles", List.of(profiles)); // Config Server does not split them either.
             head.put("label", label == null ? null : SpringEnvironment.unescape(label));
             head.put("version", String.valueOf(sources.revision()));
-            head.put("state", "");
+            head.put("state", null);
             return WebResponse.of(200, WebResponse.JSON, withSources(head, sources.body()));
         });
     }

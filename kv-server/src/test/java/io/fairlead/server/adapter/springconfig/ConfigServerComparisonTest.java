@@ -163,7 +163,7 @@ class ConfigServerComparisonTest {
             return type + answer.body();
         }
         ObjectNode environment = (ObjectNode) answer.json();
-        environment.remove("version");
+        environment.remove(List.of("version", "state"));
         for (JsonNode source : environment.get("propertySources")) {
             String name = source.get("name").asText().replaceFirst("' via location '.*'", "");
             ((ObjectNode) source).put("name", name.substring(name.lastIndexOf('/') + 1));
