@@ -49,7 +49,7 @@ class NoQuorumTest {
             assertThat(http.send("GET", DOCUMENT + "?stale=soon", "", teams.root())
                             .status())
                     .isEqualTo(400);
-            assertThat(http.send("PUT", DOCUMENT + "?stale", "a: v" + value, teams.root())
+            assertThat(http.send("POST", NACOS + "&stale&content=a:+v" + value, "", teams.root())
                             .status())
                     .as("a write that changes nothing must not be confirmed from stale data")
                     .isEqualTo(503);

@@ -223,7 +223,9 @@ class HostileRequestsTest {
 
     private static boolean isInternalError(HttpRequests route, String response) {
         boolean isAsInEtcd = UNKNOWN_IN_ETCD.matcher(route.template()).matches() && response.contains("\"code\":2,");
-        return response.contains("internal error") || (response.startsWith("HTTP/1.1 500") && !isAsInEtcd);
+        boolean isAsInConsul = response.endsWith("Must provide node");
+        return response.contains("internal error")
+                || (response.startsWith("HTTP/1.1 500") && !isAsInEtcd && !isAsInConsul);
     }
 
     private static boolean isInternalError(GrpcRequests method, Status status) {
