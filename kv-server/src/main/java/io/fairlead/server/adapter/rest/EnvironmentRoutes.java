@@ -42,6 +42,9 @@ import java.util.stream.Collectors;
 
 /** REST routes to export, import, clone, compare and search the documents of a namespace or group. */
 record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
+    /** The query parameters that may be repeated. */
+    private static final List<String> LISTS = List.of("label", "address", "tags", "document");
+
     private static final String ROOT = "/config/v1";
     private static final String TRANSFER = " policy apply plan comment";
     private static final String TWO_SCOPES = "namespace group toNamespace toGroup";
@@ -70,13 +73,17 @@ record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
         });
     }
 
-    /** Fails if a request has other query parameters than these, which are separated by spaces. */
+    /** Fails if a request has other query parameters than these, which are separated by spaces, or two values for one. */
     static void refuseUnknown(WebRequest request, String parameters) {
         List<String> known = List.of(parameters.split(" ", -1));
         for (Map.Entry<String, String> field : request.query().all()) {
             if (!known.contains(field.getKey())) {
                 throw ConfigException.invalid("unknown parameter '" + RegistryJson.excerpt(field.getKey())
                         + "': this route takes " + String.join(", ", known));
+            }
+            if (!LISTS.contains(field.getKey())
+                    && !field.getValue().equals(request.query().get(field.getKey()))) {
+                throw ConfigException.invalid("the parameter '" + field.getKey() + "' has several values");
             }
         }
     }

@@ -35,6 +35,8 @@ import java.util.concurrent.CompletionStage;
 public final class ReleaseRoutes {
     private static final List<String> FIELDS =
             List.of("namespace", "group", "service", "id", "status", "weight", "zone", "metadata");
+    private static final List<String> DOCUMENT_FIELDS =
+            List.of("namespace", "group", "name", "content", "type", "known");
 
     private final ReleaseService releases;
     private final ConfigCenter center;
@@ -58,9 +60,12 @@ public final class ReleaseRoutes {
     }
 
     private CompletionStage<WebResponse> release(WebRequest request, ObjectNode body) {
+        EnvironmentRoutes.refuseUnknown(request, "validate");
+        RegistryJson.rejectUnknownFields(body, List.of("why", "instances", "documents"));
         String reason = body.path("why").asText("released");
         ConfigLimits.COMMENT.check(reason.length());
         List<ObjectNode> documents = objectList(body, "documents");
+        documents.forEach(one -> RegistryJson.rejectUnknownFields(one, DOCUMENT_FIELDS));
         List<ObjectNode> instanceNodes = objectList(body, "instances");
         ConfigLimits.RELEASE_CHANGES.check((long) instanceNodes.size() + documents.size());
         if (instanceNodes.isEmpty() && documents.isEmpty()) {

@@ -75,6 +75,8 @@ class CanarySafetyTest {
                 "?percent=5",
                 "?label=canary",
                 "?percnt=5",
+                "?namespace=public&namespace=test",
+                "/gray?percent=100&percent=5",
                 "/gray?label=a&adress=10.0.0.1")) {
             assertThat(http.send("PUT", DOCUMENTS + "refused.yml" + rest, "v: new")
                             .status())

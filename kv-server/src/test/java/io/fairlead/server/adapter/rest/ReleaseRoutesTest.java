@@ -68,6 +68,22 @@ class ReleaseRoutesTest {
     }
 
     @Test
+    void an_unknown_field_or_parameter_is_named_and_publishes_nothing() {
+        String document = "{'name':'typo.txt','content':'a'";
+        String valid = "{\"documents\":[{\"name\":\"typo.txt\",\"content\":\"a\"}]}";
+
+        assertThat(release("{'documents':[" + document + ",'percent':5}]}").body())
+                .contains("percent");
+        assertThat(release("{'namespace':'test','documents':[" + document + "}]}")
+                        .body())
+                .contains("error", "namespace");
+        assertThat(http.send("POST", "/registry/v1/releases?namespace=test", valid)
+                        .status())
+                .isEqualTo(400);
+        assertThat(http.send("GET", "/config/v1/documents/typo.txt").status()).isEqualTo(404);
+    }
+
+    @Test
     void if_one_part_cannot_be_none_is() {
         register("half", "there");
         http.send("PUT", "/config/v1/documents/half.yaml", "a: 1\n");
