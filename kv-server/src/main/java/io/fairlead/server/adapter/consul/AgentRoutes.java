@@ -258,7 +258,7 @@ final class AgentRoutes {
         if (check == null
                 ? !id.equals(CatalogChecks.maintenanceId(holder))
                 : check.kind().isProbed() && holder.check() != null) {
-            // An instance of another protocol, or one of the last release without checks, takes this as a heartbeat.
+            // An instance of another protocol, or one from feature level 1 without checks, takes this as a heartbeat.
             InstanceStatus reported = status == CheckStatus.CRITICAL ? InstanceStatus.DOWN : InstanceStatus.UP;
             return registry.renew(
                     caller,

@@ -107,7 +107,7 @@ record ConsulCatalogJson(String datacenter) {
                         network + family, object().put("Address", address).put("Port", instance.primaryPort()));
             }
         }
-        // The last release always sent this field, and its instances have no node.
+        // Clients of instances without a node, such as those from feature level 1, expect this field.
         if (!tagged.isEmpty() || link == null) {
             json.set("TaggedAddresses", tagged);
         }

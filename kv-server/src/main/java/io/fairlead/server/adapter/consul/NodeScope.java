@@ -80,7 +80,7 @@ record NodeScope(Node node, String address, boolean isAgent, boolean linksInstan
                 .filter(one -> covers(one.instance()) && seen.add(one.instance().key()));
     }
 
-    /** The last release did not record the host of an agent call, so such an instance is on every node. */
+    /** Feature level 1 does not record the host of an agent call, so such an instance is on every node. */
     private boolean covers(Instance instance) {
         if (isAgent || node.isNamed(instance.nodeName())) {
             return true;

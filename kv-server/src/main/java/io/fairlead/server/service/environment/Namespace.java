@@ -4,7 +4,7 @@ package io.fairlead.server.service.environment;
  * A namespace. It exists as soon as it has a document or a description.
  *
  * @param id the name that clients use
- * @param displayName the name for people; the ID if none was given
+ * @param displayName the name to show in lists; the ID if none was given
  * @param description may be empty
  * @param documents the number of published documents that the caller may read
  * @param isDescribed whether it was created explicitly

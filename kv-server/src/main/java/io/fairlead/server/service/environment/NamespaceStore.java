@@ -233,7 +233,7 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
                         .addSuccess(put(id, displayName, description)));
     }
 
-    /** Sets the name for people and the description of a namespace. What is not given stays as it is. */
+    /** Sets the display name and the description of a namespace. What is not given stays as it is. */
     public CompletionStage<?> describe(
             Caller caller, String id, @Nullable String displayName, @Nullable String description) {
         String key = DESCRIPTIONS + id;

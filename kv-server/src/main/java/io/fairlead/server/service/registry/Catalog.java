@@ -94,7 +94,7 @@ public final class Catalog {
                 : null;
     }
 
-    /** A revision since which {@link #node}, its instances and their checks have not changed, whoever may see them. */
+    /** A revision since which {@link #node}, its instances and their checks have not changed, regardless of permissions. */
     public long lastChangeOf(String nameOrId) {
         CatalogRevisions revisions = snapshot.catalogRevisions();
         return !hasNode(nameOrId) && nodeWithId(nameOrId) != null
@@ -102,13 +102,13 @@ public final class Catalog {
                 : revisions.ofNode(nameOrId, snapshot.unfiltered());
     }
 
-    /** Whether a node exists, whoever may see it. */
+    /** Whether a node exists, regardless of permissions. */
     public boolean hasNode(String name) {
         return described(name) != null
                 || snapshot.unfiltered().instancesOn(name).findAny().isPresent();
     }
 
-    /** A node's record, whoever may read it; null if it has none. */
+    /** A node's record, regardless of permissions; null if it has none. */
     public @Nullable RegisteredInstance record(String node) {
         return snapshot.nodeRecord(node);
     }
@@ -139,7 +139,7 @@ public final class Catalog {
         return new Node(node.name(), node.address(), hasAgent, node.record(), node.revision());
     }
 
-    /** A node that has a record or is a member, whoever may see it. */
+    /** A node that has a record or is a member, regardless of permissions. */
     private @Nullable Node described(String name) {
         RegisteredInstance record = snapshot.nodeRecord(name);
         Optional<Node> member = member(name);
@@ -182,7 +182,7 @@ public final class Catalog {
                 .filter(node -> node.address().equalsIgnoreCase(address));
     }
 
-    /** The node whose record has a UUID, whoever may see it; null if there is none. */
+    /** The node whose record has a UUID, regardless of permissions; null if there is none. */
     public @Nullable Node nodeWithId(String id) {
         return records(id)
                 .map(Node::of)

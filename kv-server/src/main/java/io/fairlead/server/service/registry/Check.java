@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * the native API.
  *
  * @param id unique within the instance
- * @param name a name for people
+ * @param name a display name
  * @param notes free-form notes
  * @param definition where the status comes from
  * @param status the present status

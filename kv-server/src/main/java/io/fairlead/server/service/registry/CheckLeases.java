@@ -63,7 +63,7 @@ public final class CheckLeases {
         });
     }
 
-    /** Adds the grants and revocations for a change from {@code old} to {@code after}; null is no record. */
+    /** Adds the grants and revocations for a change from {@code old} to {@code after}; null means that there is none. */
     static void addTo(AtomicWriteRequest.Builder write, @Nullable Instance old, @Nullable Instance after) {
         List<Long> before = ownLeases(old);
         List<Long> now = ownLeases(after);

@@ -156,7 +156,7 @@ public final class RegistrySnapshot {
         return servicesAndNodes().flatMap(service -> service.instances().stream());
     }
 
-    /** The records of all nodes, whoever may read them. */
+    /** The records of all nodes, regardless of permissions. */
     Stream<RegisteredInstance> nodeRecords() {
         return unfiltered()
                 .servicesAndNodes()
@@ -164,7 +164,7 @@ public final class RegistrySnapshot {
                 .flatMap(service -> service.instances().stream());
     }
 
-    /** The record of a node, whoever may read it; null if there is none. */
+    /** The record of a node, regardless of permissions; null if there is none. */
     @Nullable RegisteredInstance nodeRecord(String name) {
         boolean isValid = !name.isBlank() && Node.folded(name).length() <= RegistryLimits.NAME.max();
         return isValid ? unfiltered().find(InstanceKey.ofNode(name)) : null;
@@ -280,7 +280,7 @@ public final class RegistrySnapshot {
             return old;
         }
 
-        /** Records when an instance was replaced; null is no instance. */
+        /** Records when an instance was replaced; null means that there is none. */
         void noteChange(
                 InstanceKey key, long atRevision, @Nullable RegisteredInstance old, @Nullable RegisteredInstance now) {
             lastChanges.put(ServiceKey.of(key), atRevision);

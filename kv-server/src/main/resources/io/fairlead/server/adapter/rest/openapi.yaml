@@ -966,7 +966,7 @@ paths:
               schema:
                 type: object
         '409':
-          description: Nothing was deleted, because the plan no longer holds.
+          description: Nothing was deleted, because documents have changed since the preview.
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/export:
@@ -1019,7 +1019,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Transfer'
         '409':
-          description: Nothing was written, because of a conflict or because the plan no longer holds.
+          description: Nothing was written, because of a conflict or because documents have changed since the preview.
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/clone:
@@ -1047,7 +1047,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Transfer'
         '409':
-          description: Nothing was written, because of a conflict or because the plan no longer holds.
+          description: Nothing was written, because of a conflict or because documents have changed since the preview.
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/compare:
@@ -1708,7 +1708,7 @@ components:
     displayName:
       name: displayName
       in: query
-      description: 'The name for people.'
+      description: 'The display name.'
       schema:
         type: string
     description:
@@ -1746,7 +1746,7 @@ components:
     plan:
       name: plan
       in: query
-      description: 'The `plan` of a preview. If it no longer holds, nothing is changed.'
+      description: 'The `plan` of a preview. If documents have changed since then, nothing is changed.'
       schema:
         type: string
     toNamespace:
@@ -1959,7 +1959,7 @@ components:
           description: 'The ID, which is unique within the instance.'
         name:
           type: string
-          description: 'A name for people.'
+          description: 'A display name.'
         notes:
           type: string
           description: 'Free-form notes.'
@@ -2048,7 +2048,7 @@ components:
           description: 'The new status.'
         output:
           type: string
-          description: 'A description for people.'
+          description: 'A description of the result.'
       required: [status]
     Instance:
       type: object
@@ -2494,7 +2494,7 @@ components:
           description: 'The name that clients use.'
         displayName:
           type: string
-          description: 'The name for people.'
+          description: 'The display name.'
         description:
           type: string
           description: 'What the namespace is for.'
