@@ -23,6 +23,12 @@ public final class FeatureLevel {
     /** Adds {@link KvCommand.Kind#ACCESS}. It is the same level as {@link #ATOMIC_WRITES}. */
     public static final int RESOURCE_GRANTS = ATOMIC_WRITES;
 
+    /**
+     * Adds {@code sasl}, {@code x509} and IPv6 entries in ZooKeeper's ACLs, its protected nodes, and the SASL secrets of
+     * users. It is the same level as {@link #ATOMIC_WRITES}.
+     */
+    public static final int ZOOKEEPER_SECURITY = ATOMIC_WRITES;
+
     /** The highest level that this build supports. */
     public static final int SUPPORTED = ATOMIC_WRITES;
 

@@ -56,6 +56,11 @@ public final class TreeExecutor {
             }
 
             @Override
+            public int featureLevel() {
+                return store.featureLevel().current().number();
+            }
+
+            @Override
             public long restoredRevision() {
                 long last = keys.skipped().last();
                 // Members of the previous release would go on counting; a cluster that follows the clock has none.

@@ -1,15 +1,18 @@
 package io.fairlead.kv.tree;
 
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.tree.TreeException.Reason;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** ZooKeeper's access lists. Beside its schemes {@code world}, {@code digest} and {@code ip} there is {@code user}: one of the store's. */
+/**
+ * ZooKeeper's access control lists, with its schemes {@code world}, {@code digest}, {@code ip}, {@code sasl} and
+ * {@code x509}. The scheme {@code user} names a user of the store.
+ */
 public final class Acls {
     /** To read data and children. */
     public static final int READ = 1;
@@ -30,8 +33,8 @@ public final class Acls {
 
     private static final int MAX_ENTRIES = 100;
 
-    private static final Pattern NETWORK =
-            Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})(?:/([12]?\\d|3[0-2]))?");
+    /** A name, or a Kerberos principal. */
+    private static final Pattern SASL_ID = Pattern.compile("[^@]*|[^/@]*(/[^/@]*)?@[^/@]*");
 
     private Acls() {}
 
@@ -57,22 +60,18 @@ public final class Acls {
         if (!entry.getScheme().equals("ip")) {
             return entry.getId().equals(who.getId());
         }
-        Matcher network = NETWORK.matcher(entry.getId());
-        long range = address(network);
-        long address = address(NETWORK.matcher(who.getId()));
-        return range >= 0
-                && address >= 0
-                && (range ^ address) >> (network.group(5) == null ? 0 : 32 - Integer.parseInt(network.group(5))) == 0;
+        IpRange range = IpRange.parse(entry.getId());
+        IpRange client = IpRange.parse(who.getId());
+        return range != null && client != null && range.contains(client);
     }
 
-    /** Negative if it is none. */
-    private static long address(Matcher network) {
-        long address = network.matches() ? 0 : -1;
-        for (int i = 1; i <= 4 && address >= 0; i++) {
-            int part = Integer.parseInt(network.group(i));
-            address = part > 255 ? -1 : address << 8 | part;
-        }
-        return address;
+    /** Whether an entry or identity is unknown below {@link FeatureLevel#ZOOKEEPER_SECURITY}. */
+    static boolean needsLevel2(ZnodeAcl entry) {
+        return switch (entry.getScheme()) {
+            case "sasl", "x509" -> true;
+            case "ip" -> IpRange.isV6(entry.getId());
+            default -> false;
+        };
     }
 
     /** A list as it is stored: {@code auth} stands for all that its writer has proved to be. */
@@ -95,11 +94,17 @@ public final class Acls {
         return identities.stream().filter(who -> !who.getScheme().equals("ip")).toList();
     }
 
-    private static boolean isValid(ZnodeAcl entry) {
+    /**
+     * Whether an entry can be stored. The server checks the name in an {@code x509} entry before it proposes it, because
+     * the result may depend on the JDK.
+     */
+    public static boolean isValid(ZnodeAcl entry) {
         return switch (entry.getScheme()) {
             case "world" -> entry.getId().equals("anyone");
             case "digest" -> entry.getId().split(":", 0).length == 2;
-            case "ip" -> address(NETWORK.matcher(entry.getId())) >= 0;
+            case "ip" -> IpRange.parse(entry.getId()) != null;
+            case "sasl" -> SASL_ID.matcher(entry.getId()).matches();
+            case "x509" -> true;
             case "user" -> !entry.getId().isEmpty();
             default -> false;
         };

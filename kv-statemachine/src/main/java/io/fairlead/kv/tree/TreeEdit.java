@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TreeOpResult;
 import io.fairlead.kv.proto.TreeRequest;
@@ -51,6 +52,11 @@ public final class TreeEdit {
         /** The last revision that a restore has skipped; 0 if versions simply continue. */
         default long restoredRevision() {
             return 0;
+        }
+
+        /** The feature level of the cluster. */
+        default int featureLevel() {
+            return FeatureLevel.SUPPORTED;
         }
     }
 
@@ -110,13 +116,14 @@ public final class TreeEdit {
 
     private TreeOpResult create(TreeOp op) {
         Reason.BAD_ARGUMENTS.unless(op.getNode().getOwner() == 0 || op.getNode().getOwner() == request.getSession());
-        List<ZnodeAcl> acl = Acls.resolved(op.getNode().getAclList(), request.getIdentitiesList());
+        List<ZnodeAcl> acl = aclOf(op);
         String above = TreePaths.parent(op.getPath());
         Znode parent = allowed(above, Acls.CREATE);
         ZnodeChildren siblings = children(above, parent);
         String path = op.getSequential() ? op.getPath() + tenDigits(siblings.getCreated()) : op.getPath();
         Reason.NODE_EXISTS.unless(node(path) == null);
         Reason.NO_CHILDREN_FOR_EPHEMERALS.unless(parent.getOwner() == 0);
+        Reason.UNIMPLEMENTED.unless(!TreePaths.isQuota(path) || hasOldRules()); // It would not be enforced.
         Znode node = op.getNode().toBuilder()
                 .clearAcl()
                 .addAllAcl(acl)
@@ -129,6 +136,17 @@ public final class TreeEdit {
         count(above, siblings.toBuilder().setCreated(siblings.getCreated() + 1).setPresent(siblings.getPresent() + 1));
         grows = true;
         return write(path, node, true);
+    }
+
+    private List<ZnodeAcl> aclOf(TreeOp op) {
+        List<ZnodeAcl> acl = Acls.resolved(op.getNode().getAclList(), request.getIdentitiesList());
+        Reason.INVALID_ACL.unless(!hasOldRules() || acl.stream().noneMatch(Acls::needsLevel2));
+        return acl;
+    }
+
+    /** Whether members of the previous release may apply the same command. */
+    private boolean hasOldRules() {
+        return stored.featureLevel() < FeatureLevel.ZOOKEEPER_SECURITY;
     }
 
     private static String tenDigits(int number) {
@@ -176,7 +194,7 @@ public final class TreeEdit {
     }
 
     private TreeOpResult setAcl(TreeOp op) {
-        List<ZnodeAcl> acl = Acls.resolved(op.getNode().getAclList(), request.getIdentitiesList());
+        List<ZnodeAcl> acl = aclOf(op);
         Znode old = allowed(op.getPath(), Acls.ADMIN);
         Reason.BAD_VERSION.unless(op.getVersion() == -1 || op.getVersion() == old.getAversion());
         Znode.Builder node = skipLostVersions(old);
@@ -229,7 +247,13 @@ public final class TreeEdit {
 
     private Znode allowed(String path, int permission) {
         Znode node = existing(path);
-        Reason.NO_AUTH.unless(Acls.allows(node, permission, request.getIdentitiesList()));
+        List<ZnodeAcl> identities = request.getIdentitiesList();
+        if (hasOldRules()) { // An IPv6 entry can get into a node through the etcd API.
+            identities = identities.stream()
+                    .filter(who -> !who.getScheme().equals("ip") || !IpRange.isV6(who.getId()))
+                    .toList();
+        }
+        Reason.NO_AUTH.unless(Acls.allows(node, permission, identities));
         return node;
     }
 
@@ -243,7 +267,10 @@ public final class TreeEdit {
 
     private @Nullable Znode node(String path) {
         Znode node = (Znode) read(TreePaths.NODES + path, Znode.parser());
-        return node == null && TreePaths.BUILT_IN.containsKey(path) ? TreePaths.UNWRITTEN : node;
+        if (node != null) {
+            return node;
+        }
+        return path.equals(TreePaths.CONFIG) && hasOldRules() ? TreePaths.UNWRITTEN : TreePaths.builtIn(path);
     }
 
     private ZnodeChildren children(String path, Znode node) {

@@ -27,17 +27,35 @@ public final class TreePaths {
     /** With the number of a session after it, the key that lists the session's owners. */
     public static final String OWNERS = ROOT + "owners/";
 
+    /** The node in which ZooKeeper publishes its membership. */
+    public static final String CONFIG = "/zookeeper/config";
+
     /** The nodes that are there without a key, and how many children they begin with. */
     public static final Map<String, Integer> BUILT_IN =
-            Map.of("/", 1, "/zookeeper", 2, "/zookeeper/config", 0, "/zookeeper/quota", 0);
+            Map.of("/", 1, "/zookeeper", 2, CONFIG, 0, "/zookeeper/quota", 0);
 
-    /** What each of these is until it is written. */
+    /** An empty node that is open to all. */
     public static final Znode UNWRITTEN =
             Znode.newBuilder().setData(ByteString.EMPTY).build();
+
+    private static final Znode UNWRITTEN_CONFIG = UNWRITTEN.toBuilder()
+            .addAcl(Acls.identity("world", "anyone").toBuilder().setPermissions(Acls.READ))
+            .setAversion(-1)
+            .build();
 
     private static final byte[] NODE_BYTES = (NODES + "/").getBytes(UTF_8);
 
     private TreePaths() {}
+
+    /** A {@link #BUILT_IN} node as it is until it is written; null for any other path. */
+    public static @Nullable Znode builtIn(String path) {
+        return path.equals(CONFIG) ? UNWRITTEN_CONFIG : BUILT_IN.containsKey(path) ? UNWRITTEN : null;
+    }
+
+    /** Whether ZooKeeper would read the quota of a subtree from this node. */
+    public static boolean isQuota(String path) {
+        return path.startsWith("/zookeeper/quota/") && path.endsWith("/zookeeper_limits");
+    }
 
     /** The key of a node. */
     public static byte[] key(String path) {

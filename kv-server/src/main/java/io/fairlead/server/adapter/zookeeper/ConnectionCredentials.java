@@ -18,7 +18,6 @@ import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
-import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ForwardingCaller;
 import io.fairlead.server.replica.Owner;
@@ -32,7 +31,6 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -43,7 +41,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identities of a connection. ACLs are checked against its IP address and digests. For the store, it is the user
+ * The identities of a connection. ACLs are checked against its {@link AclIdentities}. For the store, it is the user
  * whose password or API token is in the last of its valid digest credentials.
  *
  * <p><b>Threads:</b> the adapter's event loop; any for {@link Caller}'s methods.
@@ -51,16 +49,13 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionCredentials implements Caller {
     static final String CALL = "zookeeper";
 
-    private static final int IDENTITY_OVERHEAD_BYTES = 192;
-
     private final Replica replica;
     private final SessionOwners owners;
     private final BasicAuthenticator authenticator;
     private final Channel channel;
     private final String address;
     private final Supplier<String> commonName;
-    private final List<ZnodeAcl> identities = new ArrayList<>();
-    private final MemoryBudget.Account memory;
+    private final AclIdentities identities;
     private volatile @Nullable Digest accepted;
 
     /** Null without a token. An owner outlives the login token, as a session must. */
@@ -83,10 +78,8 @@ final class ConnectionCredentials implements Caller {
         replica = owners.replica();
         this.authenticator = authenticator;
         this.channel = channel;
-        memory = replica.memory().open(MemoryBudget.Use.SUBSCRIPTIONS);
-        InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-        address = NetUtil.toSocketAddressString(remote);
-        identities.add(Acls.identity("ip", remote.getAddress().getHostAddress()));
+        address = NetUtil.toSocketAddressString((InetSocketAddress) channel.remoteAddress());
+        identities = new AclIdentities(address, replica.memory());
     }
 
     static String digest(String algorithm, ByteString secret) {
@@ -99,13 +92,19 @@ final class ConnectionCredentials implements Caller {
         }
     }
 
+    /** Takes over the client's certificate. The TLS handshake is complete once a request has arrived. */
+    void onSessionOpened() {
+        identities.addCertificateOf(channel);
+        updateLogin();
+    }
+
     /**
      * Adds credentials and returns whether they were accepted. As in ZooKeeper, a wrong password is not an error: it
      * yields an identity that matches no ACL.
      */
     CompletionStage<Boolean> addAuth(String scheme, ByteString secret) {
         if (!scheme.equals("digest")) {
-            return completedFuture(scheme.equals("ip"));
+            return completedFuture(scheme.equals("ip") || (scheme.equals("x509") && identities.hasCertificate()));
         }
         if (secret.size() > ZooKeeperLimits.SECRET.max()) {
             RefusalLog.exceeded(ZooKeeperLimits.SECRET, address);
@@ -114,16 +113,8 @@ final class ConnectionCredentials implements Caller {
         String text = secret.toStringUtf8();
         // The name is shown in ACLs, so a token must not be taken for one.
         String[] parts = !text.contains(":") && isApiToken(text) ? new String[] {"", text} : text.split(":", 2);
-        ZnodeAcl identity = Acls.identity(scheme, parts[0] + ":" + digest("SHA-1", secret));
-        if (!identities.contains(identity)) {
-            if (identities.size() == ZooKeeperLimits.IDENTITIES.max()) {
-                RefusalLog.exceeded(ZooKeeperLimits.IDENTITIES, address);
-                return completedFuture(false);
-            }
-            if (identities.size() > 1) { // The first digest is free, so that other clients cannot prevent a login.
-                memory.reserve(IDENTITY_OVERHEAD_BYTES + 2L * identity.getId().length());
-            }
-            identities.add(identity);
+        if (!identities.add(Acls.identity(scheme, parts[0] + ":" + digest("SHA-1", secret)))) {
+            return completedFuture(false);
         }
         return parts.length < 2 ? completedFuture(true) : authenticate(new Digest(parts[0], parts[1]));
     }
@@ -166,7 +157,8 @@ final class ConnectionCredentials implements Caller {
     }
 
     /** The owner that a session needs for these credentials; null if they name no user. */
-    @Nullable Login login() {
+    @Nullable
+    Login login() {
         return login;
     }
 
@@ -207,14 +199,15 @@ final class ConnectionCredentials implements Caller {
     }
 
     List<ZnodeAcl> identities(ZnodeRights rights) {
+        List<ZnodeAcl> own = identities.usableAt(replica.featureLevel());
         return rights.rights().user().isEmpty()
-                ? identities
-                : Stream.concat(identities.stream(), rights.identity()).toList();
+                ? own
+                : Stream.concat(own.stream(), rights.identity()).toList();
     }
 
     /** Releases the memory of the identities. */
     void close() {
-        memory.close();
+        identities.close();
     }
 
     /** Whether the client is authenticated or has the anonymous role, or authentication is disabled. */

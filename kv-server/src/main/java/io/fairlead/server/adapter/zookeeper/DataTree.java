@@ -69,7 +69,7 @@ final class DataTree {
     }
 
     DataTree() {
-        TreePaths.BUILT_IN.keySet().forEach(path -> set(path, TreePaths.UNWRITTEN));
+        TreePaths.BUILT_IN.keySet().forEach(path -> set(path, TreePaths.builtIn(path)));
     }
 
     void apply(KeyValue entry, boolean isDeleted, Observer observer) {
@@ -77,7 +77,7 @@ final class DataTree {
         if (key.startsWith(TreePaths.NODES + "/")) {
             String path = key.substring(TreePaths.NODES.length());
             Znode written = isDeleted ? null : parseNode(path, entry);
-            Znode after = written == null && TreePaths.BUILT_IN.containsKey(path) ? TreePaths.UNWRITTEN : written;
+            Znode after = written == null ? TreePaths.builtIn(path) : written;
             if (after != null || nodes.containsKey(path)) {
                 observer.nodeChanged(path, set(path, after), after, entry.getModRevision());
             }
@@ -240,7 +240,8 @@ final class DataTree {
         }
     }
 
-    @Nullable Znode find(String path) {
+    @Nullable
+    Znode find(String path) {
         return nodes.get(path);
     }
 

@@ -44,11 +44,14 @@ final class Jute {
     }
 
     private static ZnodeAcl readAclEntry(ByteBuf in) {
-        return ZnodeAcl.newBuilder()
+        ZnodeAcl.Builder entry = ZnodeAcl.newBuilder()
                 .setPermissions(in.readInt())
                 .setScheme(readString(in))
-                .setId(readString(in))
-                .build();
+                .setId(readString(in));
+        if (entry.getScheme().equals("x509") && !AclIdentities.isDistinguishedName(entry.getId())) {
+            entry.clearScheme(); // Fails with INVALID_ACL, in order with the other operations.
+        }
+        return entry.build();
     }
 
     static void writeString(ByteBuf out, String text) {

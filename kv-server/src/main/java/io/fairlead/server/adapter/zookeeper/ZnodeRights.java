@@ -24,9 +24,6 @@ import java.util.stream.Stream;
  * <p><b>Threads:</b> any.
  */
 record ZnodeRights(Rights rights, ServiceNodeCodec services) {
-    /** Curator reads this node whenever it connects. */
-    private static final String CONFIG = "/zookeeper/config";
-
     /** The requirement for a read, which is audited with the node's key. */
     static Need need(ServiceNodeCodec services, String path, BiPredicate<ZnodeRights, String> permission) {
         return new Need.OnRange(
@@ -43,7 +40,8 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
 
     /** Whether the user may read a node's data. */
     boolean mayRead(String path) {
-        if (rights.mayRead(keyOf(path)) || (path.equals(CONFIG) && isUser())) {
+        // Curator reads the membership whenever it connects.
+        if (rights.mayRead(keyOf(path)) || (path.equals(TreePaths.CONFIG) && isUser())) {
             return true;
         }
         ServiceScope scope = services.scopeOf(path);

@@ -88,7 +88,7 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, ServiceNodeCodec servic
 
     private List<ZnodeAcl> identities(Caller caller) {
         return Stream.concat(
-                        Stream.of(Acls.identity("ip", caller.address().replaceFirst(":\\d+$", ""))),
+                        Stream.of(AclIdentities.ofAddress(caller.address())),
                         rights(caller).identity())
                 .toList();
     }

@@ -407,7 +407,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 close();
                 return;
             }
-            credentials.updateLogin();
+            credentials.onSessionOpened();
             liveness = new SessionLiveness(granted.timeoutMillis(), requestedAt);
             shared.sessionListeners().put(TreePaths.session(granted.id()), evict);
         });

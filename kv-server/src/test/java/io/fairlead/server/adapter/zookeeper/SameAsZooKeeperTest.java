@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
@@ -29,8 +30,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.auth.ProviderRegistry;
+import org.apache.zookeeper.server.auth.SASLAuthenticationProvider;
+import org.apache.zookeeper.server.auth.X509AuthenticationProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Tag("extended")
 class SameAsZooKeeperTest {
+    private static final String PROVIDER = "zookeeper.authProvider.test";
     private static final int STEPS = 600;
     private static final List<List<ACL>> ACLS = List.of(
             Ids.OPEN_ACL_UNSAFE,
@@ -74,6 +80,66 @@ class SameAsZooKeeperTest {
                 theirs.close();
                 ours.close();
             }
+        }
+    }
+
+    @Test
+    void both_protect_the_same_nodes_and_accept_the_same_acls(EmbeddedKv kv) throws Exception {
+        System.setProperty(PROVIDER, SASLAuthenticationProvider.class.getName());
+        ProviderRegistry.addOrUpdateProvider(PROVIDER);
+        System.setProperty(PROVIDER, X509AuthenticationProvider.class.getName());
+        ProviderRegistry.addOrUpdateProvider(PROVIDER);
+        System.clearProperty(PROVIDER);
+        try (TestingServer real = new TestingServer(FreePort.next())) {
+            assertThat(tryRules(kv.members().get(0).zooKeeper()))
+                    .containsExactlyElementsOf(tryRules(real.getConnectString()));
+        }
+    }
+
+    private static List<String> tryRules(String server) throws Exception {
+        ZooKeeper zk = new ZooKeeper(server, 40_000, event -> {});
+        List<String> results = new ArrayList<>();
+        try {
+            for (String path : List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota")) {
+                String child = path.equals("/") ? "/child" : path + "/child";
+                Stream.<Callable<?>>of(
+                                () -> zk.getACL(path, null) + " "
+                                        + zk.exists(path, false).getAversion(),
+                                () -> zk.setData(path, new byte[0], -1).getVersion(),
+                                () -> zk.setACL(path, Ids.OPEN_ACL_UNSAFE, -1).getAversion(),
+                                () -> zk.create(path, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+                                () -> zk.create(child, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+                                () -> Side.told(zk.multi(List.of(Op.check(path, -1), Op.delete(child, -1)))),
+                                () -> zk.multi(List.of(Op.check(path, -1), Op.setData(path, null, -1)))
+                                        .size(),
+                                () -> Side.told(zk.multi(List.of(Op.delete(path, -1)))))
+                        .forEach(call -> results.add(path + " " + outcome(call)));
+            }
+            String ids = """
+                    ip:::1 ip::: ip:1:: ip:::/0 ip:fe80::/10 ip:::1/128 ip:::1/129 ip:1:2:3:4:5:6:7:8 ip:1:2:3:4:5:6:7
+                    ip:1::2::3 ip:1:2:3:4::5:6:7:8 ip:::12345 ip:::g ip:::ffff:127.0.0.1 ip:[::1] ip:0.0.0.0/0
+                    ip:127.0.0.0/31 ip:127.0.0.2/31 sasl:ann sasl: sasl:a/b@C sasl:a@b@c sasl:a/b/c@D sasl:a/b/c
+                    x509:CN=ann,O=shop x509:ann x509:""";
+            for (String id : ids.split("\\s", -1)) {
+                String[] parts = id.split(":", 2);
+                results.add(id + " "
+                        + outcome(() -> zk.getACL(
+                                zk.create("/acl", null, acl(31, parts[0], parts[1]), CreateMode.EPHEMERAL_SEQUENTIAL),
+                                null)));
+            }
+        } finally {
+            zk.close();
+        }
+        return results;
+    }
+
+    private static String outcome(Callable<?> call) {
+        try {
+            return String.valueOf(call.call());
+        } catch (KeeperException e) {
+            return e.code() + " " + (e.getResults() == null ? "" : Side.told(e.getResults()));
+        } catch (Exception e) {
+            throw new AssertionError(e);
         }
     }
 

@@ -13,8 +13,11 @@ import org.apache.zookeeper.ClientCnxnSocketNetty;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.ConnectionLossException;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +57,7 @@ class ZooKeeperTlsTest {
     }
 
     @Test
-    void a_client_with_a_certificate_is_served() throws Exception {
+    void a_client_with_a_certificate_is_served_and_known_by_its_subject() throws Exception {
         certificates.sign("alice");
         Path own = Files.writeString(
                 directory.resolve("alice.pem"),
@@ -85,7 +88,9 @@ class ZooKeeperTlsTest {
     private byte[] writeAndRead(ZKClientConfig config) throws Exception {
         ZooKeeper zk = new ZooKeeper("127.0.0.1:" + port, 40_000, event -> {}, config);
         try {
-            zk.create("/secret", new byte[500_000], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            zk.addAuthInfo("x509", new byte[0]);
+            zk.create("/secret", new byte[500_000], Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
+            assertThat(zk.getACL("/secret", null)).containsExactly(new ACL(Perms.ALL, new Id("x509", "CN=alice")));
             return zk.getData("/secret", false, null);
         } finally {
             zk.close();
