@@ -138,7 +138,7 @@ class AllRoutesTest {
                                 .findFirst()
                                 .orElse("{}");
                 Answer answer = http.send(route.method(), path, body, headers);
-                List<Integer> nameless = route.template().matches("/(v1|nacos)/.*")
+                List<Integer> nameless = route.template().matches("/(v1|nacos|v2/(cs|ns|core|console)|v3)/.*")
                         ? List.of(401, 403)
                         : List.of(401); // Consul and Nacos say 403
                 softly.assertThat(answer.status())

@@ -49,7 +49,7 @@ public record HttpDispatcher(
         if (match.isPresent()) {
             new HttpExchange(this, request, match.get(), requireNonNull(Vertx.currentContext())).begin();
         } else {
-            RequestHeads.respond(request, noRoute(method, path));
+            RequestHeads.respond(request, routes.missing(method, path).orElseGet(() -> noRoute(method, path)));
         }
     }
 

@@ -7,35 +7,44 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Routes the non-gRPC requests on a client port by their first path segment.
+ * Routes the non-gRPC requests on a client port by the start of their path.
  *
  * <p><b>Threads:</b> filled before the first request; read by any.
  */
 public final class HttpRouter implements Handler<HttpServerRequest> {
     private final Handler<HttpServerRequest> fallback;
     private final Map<String, Handler<HttpServerRequest>> byRoot = new HashMap<>();
+    private int maxSegments = 1;
 
     /** Creates a router that passes unmatched requests to {@code fallback}. */
     public HttpRouter(Handler<HttpServerRequest> fallback) {
         this.fallback = fallback;
     }
 
-    /** Routes paths whose first segment is one of {@code roots} to {@code handler}; v3 matches {@code /v3/...}. */
+    /**
+     * Routes paths that start with one of {@code roots} to {@code handler}; v3 matches {@code /v3/...}. A root may have
+     * several segments, and the longest one that matches wins.
+     */
     public HttpRouter route(List<String> roots, Handler<HttpServerRequest> handler) {
-        roots.forEach(root -> byRoot.put(root, handler));
+        for (String root : roots) {
+            byRoot.put(root, handler);
+            maxSegments = Math.max(maxSegments, root.split("/", -1).length);
+        }
         return this;
     }
 
     @Override
     public void handle(HttpServerRequest request) {
-        byRoot.getOrDefault(root(request.path()), fallback).handle(request);
+        String path = request.path();
+        handlerOf(path == null || path.isEmpty() ? "/" : path).handle(request);
     }
 
-    private static String root(@org.jspecify.annotations.Nullable String path) {
-        if (path == null || path.isEmpty()) {
-            return "";
+    private Handler<HttpServerRequest> handlerOf(String path) {
+        Handler<HttpServerRequest> handler = fallback;
+        for (int segments = 0, end = 0; segments < maxSegments && end >= 0; segments++) {
+            end = path.indexOf('/', end + 1);
+            handler = byRoot.getOrDefault(path.substring(1, end < 0 ? path.length() : end), handler);
         }
-        int end = path.indexOf('/', 1);
-        return path.substring(1, end < 0 ? path.length() : end);
+        return handler;
     }
 }

@@ -43,9 +43,8 @@ record LongPollHandler(Replica replica, ConfigListenerRegistry listeners) {
         long waitMillis = request.headers().isEnabled("Long-Pulling-Timeout-No-Hangup")
                 ? 0
                 : Math.min(timeout - RESPONSE_MARGIN_MILLIS, MAX_WAIT_MILLIS);
-        NacosConfigClient reader = new NacosHttpRequest(
-                        request.form(), request.headers(), outlivingToken(request.caller()), request.json())
-                .reader();
+        NacosConfigClient reader =
+                request.withCaller(outlivingToken(request.caller())).reader();
         if (waitMillis > 0) {
             reader.caller()
                     .reserveForWait(digests.keySet().stream()

@@ -53,6 +53,7 @@ public final class NacosAdapter {
         BasicAuthenticator passwords = new BasicAuthenticator(authenticator);
         grpcService.addTo(rpcs, passwords);
         NacosHttpApi api = new NacosHttpApi(routes, passwords, access, false);
+        api.claimPaths();
         ConfigCenter center = documents.center();
         NacosTransferRoutes transfers = new NacosTransferRoutes(
                 new DocumentTransfer(replica, center, new ReleaseService(replica, catalog.registry(), center)),

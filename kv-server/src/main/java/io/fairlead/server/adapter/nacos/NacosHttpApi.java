@@ -13,11 +13,13 @@ import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebHandler;
+import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.configcenter.ConfigException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -29,7 +31,33 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
     static final String JSON = WebResponse.JSON + ";charset=UTF-8";
 
     private static final int MAX_ERROR_CHARACTERS = 1_000;
-    private static final Set<String> PUBLISHING_PATHS = Set.of("/v1/cs/configs", "/v2/cs/config");
+    private static final Set<String> PUBLISHING_PATHS = Set.of(
+            "/v1/cs/configs",
+            "/v2/cs/config",
+            "/v3/admin/cs/config",
+            "/v3/admin/cs/config/import",
+            "/v3/console/cs/config",
+            "/v3/console/cs/config/import");
+
+    /**
+     * What is also served without {@code /nacos}, as gateways and the console port of Nacos 3 do. The other paths below
+     * {@code /v1}, {@code /v2} and {@code /v3} belong to Consul and etcd.
+     */
+    private static final List<String> WITHOUT_ROOT = List.of(
+            "/actuator",
+            "/v1/auth",
+            "/v1/console",
+            "/v1/core",
+            "/v1/cs",
+            "/v1/ns",
+            "/v2/console",
+            "/v2/core",
+            "/v2/cs",
+            "/v2/ns",
+            "/v3/admin",
+            "/v3/auth/user/login",
+            "/v3/client",
+            "/v3/console");
 
     /** What a client needs to start with its configuration. None of these routes writes. */
     private static final Set<String> WITH_STALE_READS = Set.of(
@@ -46,7 +74,13 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         return new NacosHttpApi(routes, authenticator, access, true);
     }
 
-    /** Adds a route. Routes of v1 are also served without {@code /nacos}, as gateways mount them. */
+    /** Makes all requests for Nacos' paths that have no route fail in Nacos' form. */
+    void claimPaths() {
+        routes.claim(ROOT, UnsupportedEndpoints::respond);
+        WITHOUT_ROOT.forEach(prefix -> routes.claim(prefix, UnsupportedEndpoints::respond));
+    }
+
+    /** Adds a route. The path is given without {@code /nacos}. */
     NacosHttpApi add(String method, String path, Function<NacosHttpRequest, CompletionStage<WebResponse>> handler) {
         boolean isV1 = path.startsWith("/v1/");
         RoutePolicy policy = RoutePolicy.DEFAULT.withErrors(failure -> errorResponse(failure, isV1));
@@ -64,18 +98,25 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         WebHandler webHandler = request -> NacosAccess.parse(
                         request.body().plain().length,
                         () -> new NacosHttpRequest(
+                                path,
                                 new FormFields(request),
                                 request.headers(),
                                 request.caller(),
-                                request.query().isEnabled("clone") ? request.body() : HttpBody.NONE))
+                                hasJson(path, request) ? request.body() : HttpBody.NONE))
                 .thenCompose(this::authenticate)
                 .thenCompose(handler)
                 .exceptionally(policy.errors());
         table.add(method, ROOT + path, webHandler);
-        if (isV1) {
+        if (WITHOUT_ROOT.stream().anyMatch(prefix -> (path + "/").startsWith(prefix + "/"))) {
             table.add(method, path, webHandler);
         }
         return this;
+    }
+
+    private static boolean hasJson(String path, WebRequest request) {
+        return path.endsWith("/clone")
+                || request.query().isEnabled("clone")
+                || request.headers().find("content-type").orElse("").contains("json");
     }
 
     /** Adds routes that share a handler. Its result is returned bare in v1 and in an envelope in later versions. */
@@ -122,8 +163,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         return (token.isEmpty()
                         ? passwordOf(call).toToken(authenticator, access.replica(), call.caller())
                         : completedFuture(token))
-                .thenApply(effectiveToken -> new NacosHttpRequest(
-                        call.form(), call.headers(), TokenCaller.of(call.caller(), effectiveToken), call.json()))
+                .thenApply(effectiveToken -> call.withCaller(TokenCaller.of(call.caller(), effectiveToken)))
                 .thenCompose(known -> access.require(known.caller(), Need.USER).thenApply(any -> known));
     }
 
@@ -134,6 +174,9 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
 
     /** The HTTP status of a failure, also used as the error code over gRPC. Clients log in again after a 403. */
     static int statusOf(Throwable cause) {
+        if (cause instanceof NacosError.Failure known) {
+            return known.status;
+        }
         if (cause instanceof ConfigException known) {
             return switch (known.reason()) {
                 case INVALID -> 400;
@@ -153,20 +196,19 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         return message.length() > MAX_ERROR_CHARACTERS ? message.substring(0, MAX_ERROR_CHARACTERS) + "..." : message;
     }
 
+    /** Version 1 sends plain text. Later versions send a code, its fixed summary, and the text as the data. */
     static WebResponse errorResponse(Throwable failure, boolean isPlain) {
         Throwable cause = Failures.unwrap(failure);
         int status = statusOf(cause);
         String message = messageOf(cause);
-        int code = switch (status) {
-            case 400 -> 10000;
-            case 403 -> 10001;
-            case 404 -> 20004;
-            case 409 -> 20005;
-            default -> 30000;
-        };
+        NacosError error = cause instanceof NacosError.Failure known ? known.error : NacosError.ofStatus(status);
         WebResponse response = isPlain
                 ? WebResponse.text(status, message)
-                : WebResponse.json(status, envelope(code, message, null).toString());
+                : WebResponse.json(
+                        status,
+                        envelope(error.code, error.summary, null)
+                                .put("data", message)
+                                .toString());
         return OutcomeHeaders.of(cause, response);
     }
 }

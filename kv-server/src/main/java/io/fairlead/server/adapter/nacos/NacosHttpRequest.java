@@ -20,9 +20,24 @@ import java.util.List;
 /**
  * A Nacos HTTP request. Parameters may be in the query string or a form body, for any method.
  *
- * @param json the body of a clone, which is the only request that sends JSON; otherwise empty
+ * @param path the path of the route, without {@code /nacos}
+ * @param json the body, if it is JSON; otherwise empty
  */
-record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller, HttpBody json) {
+record NacosHttpRequest(String path, FormFields form, RequestFields headers, Caller caller, HttpBody json) {
+    NacosHttpRequest withCaller(Caller other) {
+        return new NacosHttpRequest(path, form, headers, other, json);
+    }
+
+    /** The version of the API: 1, 2 or 3. */
+    int version() {
+        return path.startsWith("/v3/") ? 3 : path.startsWith("/v2/") ? 2 : 1;
+    }
+
+    /** Whether this is the console API of version 3, which differs from its admin API in a few names. */
+    boolean isConsole() {
+        return path.startsWith("/v3/console/");
+    }
+
     /** The first of these parameters that is present, or an empty string. Names differ between API versions. */
     String param(String... names) {
         return NacosLimits.checkField(longParam(names));
@@ -37,9 +52,22 @@ record NacosHttpRequest(FormFields form, RequestFields headers, Caller caller, H
     }
 
     String requiredParam(String name) {
-        return form.find(name)
-                .map(NacosLimits::checkField)
-                .orElseThrow(() -> new WebException(400, "Param '" + name + "' is required."));
+        return form.find(name).map(NacosLimits::checkField).orElseThrow(() -> missing(name));
+    }
+
+    /** Like {@link #requiredParam}, but the value may be empty. */
+    String presentParam(String name) {
+        if (form.get(name) == null) {
+            throw missing(name);
+        }
+        return param(name);
+    }
+
+    private RuntimeException missing(String name) {
+        return NacosError.PARAMETER_MISSING.failure(
+                version() == 1
+                        ? "Param '" + name + "' is required."
+                        : "Required parameter '" + name + "' type String is not present");
     }
 
     String header(String name) {

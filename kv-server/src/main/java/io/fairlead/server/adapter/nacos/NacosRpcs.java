@@ -223,8 +223,10 @@ final class NacosRpcs {
         }
         Handler handler = handlerOf(type);
         if (handler == null) {
-            return completedFuture(
-                    NacosMessage.failure("ErrorResponse", NacosMessage.UNKNOWN_TYPE, "RequestHandler Not Found"));
+            return completedFuture(NacosMessage.failure(
+                    "ErrorResponse",
+                    NacosMessage.UNKNOWN_TYPE,
+                    "RequestHandler Not Found: " + abbreviate(type) + " is not supported"));
         }
         int size = payload.getBody().getValue().size();
         MemoryBudget.Account account = memory.open(MemoryBudget.Use.REQUESTS);
@@ -257,6 +259,10 @@ final class NacosRpcs {
         return findToken(passwords, caller, payload)
                 .thenApply(token -> TokenCaller.of(caller, token))
                 .thenCompose(sender -> access.replica().authenticate(sender).thenApply(any -> sender));
+    }
+
+    private static String abbreviate(String type) {
+        return type.substring(0, Math.min(type.length(), 100));
     }
 
     private CompletionStage<String> findToken(BasicAuthenticator passwords, Caller caller, Payload payload) {

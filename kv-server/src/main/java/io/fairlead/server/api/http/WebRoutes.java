@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class WebRoutes {
     private final List<Route> routes;
     private final Map<Integer, List<SegmentRoute>> bySegmentCount;
     private final List<WildcardRoute> wildcardRoutes;
+    private final Map<String, MissingRoute> claimedPrefixes;
     private final RoutePolicy policy;
     private final @Nullable Protocol protocol;
 
@@ -64,32 +66,40 @@ public final class WebRoutes {
      */
     public record Match(Route route, Map<String, String> parameters) {}
 
+    /** Responds, in a protocol's own form, to a request that matches no route. */
+    public interface MissingRoute {
+        /** {@code allowed} has the methods that the path has routes for. It may be empty. */
+        WebResponse respond(String method, String path, Set<String> allowed);
+    }
+
     /** Creates an empty table. */
     public WebRoutes() {
-        this(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), RoutePolicy.DEFAULT, null);
+        this(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new LinkedHashMap<>(), RoutePolicy.DEFAULT, null);
     }
 
     private WebRoutes(
             List<Route> routes,
             Map<Integer, List<SegmentRoute>> bySegmentCount,
             List<WildcardRoute> wildcardRoutes,
+            Map<String, MissingRoute> claimedPrefixes,
             RoutePolicy policy,
             @Nullable Protocol protocol) {
         this.protocol = protocol;
         this.routes = routes;
         this.bySegmentCount = bySegmentCount;
         this.wildcardRoutes = wildcardRoutes;
+        this.claimedPrefixes = claimedPrefixes;
         this.policy = policy;
     }
 
     /** Returns a view of this table that adds routes with another policy. */
     public WebRoutes with(RoutePolicy newPolicy) {
-        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, newPolicy, protocol);
+        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, claimedPrefixes, newPolicy, protocol);
     }
 
     /** Returns a view of this table that adds the routes of a protocol. */
     public WebRoutes of(@Nullable Protocol newProtocol) {
-        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, policy, newProtocol);
+        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, claimedPrefixes, policy, newProtocol);
     }
 
     /** Returns a view of this table that adds routes which need no credentials. */
@@ -129,10 +139,36 @@ public final class WebRoutes {
         return List.copyOf(routes);
     }
 
-    /** Returns the distinct first path segments, which separate these routes from those of other handlers. */
+    /**
+     * Claims a path and all paths below it for one protocol. The rest of its first segment, such as {@code /v3} for
+     * {@code /v3/admin}, is left to other handlers.
+     */
+    public WebRoutes claim(String prefix, MissingRoute missing) {
+        claimedPrefixes.put(prefix, missing);
+        return this;
+    }
+
+    /** Returns the response of the protocol that has claimed a path, for a request that matches no route. */
+    public Optional<WebResponse> missing(String method, String path) {
+        return claimOf(path).map(claim -> claim.getValue().respond(method, path, methods(path)));
+    }
+
+    private Optional<Map.Entry<String, MissingRoute>> claimOf(String path) {
+        return claimedPrefixes.entrySet().stream()
+                .filter(claim -> (path + "/").startsWith(claim.getKey() + "/"))
+                .findFirst();
+    }
+
+    /**
+     * Returns what separates these routes from those of other handlers, without the leading slash: the claimed prefixes,
+     * and the first segments of all other routes.
+     */
     public List<String> roots() {
-        return routes.stream()
-                .map(route -> split(route.template).get(0))
+        return Stream.concat(
+                        claimedPrefixes.keySet().stream().map(prefix -> prefix.substring(1)),
+                        routes.stream()
+                                .filter(route -> claimOf(route.template).isEmpty())
+                                .map(route -> split(route.template).get(0)))
                 .distinct()
                 .toList();
     }
