@@ -2,6 +2,7 @@ package io.fairlead.server.transport;
 
 import static java.util.Objects.requireNonNull;
 
+import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.rpc.RpcError;
 import io.netty.buffer.ByteBuf;
@@ -204,6 +205,12 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
             connection.reset(stream, Http2Error.ENHANCE_YOUR_CALM);
             return;
         }
+        Http2Error reset = item.status != null && messages.isWithinMessage() ? resetCode(item.status) : null;
+        if (reset != null) {
+            connection.reset(stream, reset);
+            connection.flushSoon();
+            return;
+        }
         chargeIfBacklogged(item);
         if (isEnqueued) {
             itemToMerge = item;
@@ -221,6 +228,17 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
             status = item.status;
             call.onClosed();
         }
+    }
+
+    /**
+     * Returns the HTTP/2 error code from which clients derive this status, if there is one. Go's client reports
+     * INTERNAL for any trailers that arrive in the middle of a message.
+     */
+    private @Nullable Http2Error resetCode(RpcError error) {
+        if (error.code() == Code.DEADLINE_EXCEEDED || call.hasGivenUp()) {
+            return Http2Error.CANCEL;
+        }
+        return error.code() == Code.RESOURCE_EXHAUSTED ? Http2Error.ENHANCE_YOUR_CALM : null;
     }
 
     /**

@@ -20,6 +20,7 @@ final class MessageWriter {
     private int partsWritten;
     private int partWritten;
     private int size;
+    private int missingBytes;
 
     /** A queued message, or one chunk of a message. */
     abstract static class Message extends ResponseQueue.Entry {
@@ -63,8 +64,14 @@ final class MessageWriter {
         return bytes <= Integer.MAX_VALUE - size;
     }
 
+    /** Returns whether the chunks added so far end in the middle of a message. */
+    boolean isWithinMessage() {
+        return missingBytes > 0;
+    }
+
     void add(Message message) {
         size += message.bytes;
+        missingBytes += Math.max(message.length, 0) - (message.bytes - message.prefixBytes());
         if (last == null) {
             first = message;
         } else {

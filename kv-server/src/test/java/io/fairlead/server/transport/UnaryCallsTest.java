@@ -6,12 +6,14 @@ import static io.fairlead.server.transport.FrameClient.framed;
 import static io.fairlead.server.transport.FrameClient.get;
 import static io.fairlead.server.transport.FrameClient.request;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.rpc.Code;
+import io.fairlead.server.rpc.LongMessage;
 import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
@@ -23,6 +25,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -33,6 +36,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.StreamResetException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -44,7 +48,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +60,7 @@ import org.junit.jupiter.api.Test;
 /** Calls with one answer, frame by frame: what no client library sends, and what windows do to answers. */
 class UnaryCallsTest {
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
+    private final UnfinishedMessage unfinished = new UnfinishedMessage();
     private volatile boolean hasLeader = true;
     private FrameClient frames;
 
@@ -67,6 +75,7 @@ class UnaryCallsTest {
             caller.whenGivenUp(givenUp::incrementAndGet);
             waiting.put(request.getKey().toStringUtf8(), new Waiting(caller, reply, givenUp));
         });
+        add(rpcs, "test/Unfinished", (caller, request, reply) -> reply.send(unfinished));
         add(rpcs, "test/Fail", (caller, request, reply) -> reply.fail(new RpcError(Code.ABORTED, "100 % wrong: ä")));
         frames = new FrameClient(rpcs, () -> hasLeader);
     }
@@ -103,6 +112,43 @@ class UnaryCallsTest {
             Answer answer =
                     call(request(client, "Echo"), whole.getBuffer(0, cut), whole.getBuffer(cut, whole.length()));
             assertThat(answer).isEqualTo(new Answer(whole, "0", ""));
+        }
+    }
+
+    @Test
+    void a_deadline_in_the_middle_of_a_message_cancels_the_stream() throws Exception {
+        HttpClient client = frames.client();
+        call(request(client, "Echo"), framed(put("loads the classes before the deadline runs")));
+        HttpClientRequest request = request(client, "Unfinished").putHeader("grpc-timeout", "500m");
+
+        assertThatThrownBy(() -> call(request, framed(put("key"))))
+                .cause()
+                .isInstanceOfSatisfying(
+                        StreamResetException.class,
+                        reset -> assertThat(reset.getCode()).isEqualTo(Http2Error.CANCEL.code()));
+        await().until(unfinished.isClosed::get);
+    }
+
+    /** A message whose second chunk never arrives. */
+    private static final class UnfinishedMessage implements LongMessage {
+        private final AtomicBoolean isStarted = new AtomicBoolean();
+        private final AtomicBoolean isClosed = new AtomicBoolean();
+
+        @Override
+        public int length() {
+            return 200;
+        }
+
+        @Override
+        public CompletionStage<byte[]> next() {
+            return isStarted.getAndSet(true)
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(new byte[100]);
+        }
+
+        @Override
+        public void close() {
+            isClosed.set(true);
         }
     }
 
