@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.KvParts;
 import io.fairlead.kv.KvRequests;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
@@ -55,7 +56,9 @@ final class RangeStreamService {
         if (validationError.isPresent()) {
             return validationError.map(EtcdErrors::of);
         }
-        if (request.getSortTarget() != SortTarget.KEY || request.getSortOrder() == SortOrder.DESCEND) {
+        // As in etcd, a sort target without an order is accepted. It means ascending order.
+        if (request.getSortOrder() == SortOrder.DESCEND
+                || (request.getSortOrder() == SortOrder.ASCEND && request.getSortTarget() != SortTarget.KEY)) {
             return Optional.of(new RpcError(Code.UNIMPLEMENTED, "RangeStream does not support custom sort orders"));
         }
         boolean hasFilter = request.getMinModRevision() != 0
@@ -81,6 +84,11 @@ final class RangeStreamService {
         private long headerRevision;
         private long sentKeys;
         private boolean isLast;
+        /** The source of all pages if they are not in key order, so that a page cannot start at a key. */
+        private volatile @Nullable KvParts sorted;
+
+        private long sortedBytesRead;
+        private volatile boolean isClosed;
 
         RangeCall(Caller caller, Responses responses) {
             this.caller = caller;
@@ -104,7 +112,12 @@ final class RangeStreamService {
 
         @Override
         public void closed() {
+            isClosed = true;
             retained.close();
+            KvParts parts = sorted;
+            if (parts != null) {
+                parts.close();
+            }
         }
 
         private void read(RangeRequest request, Need need, Freshness freshness) {
@@ -134,6 +147,9 @@ final class RangeStreamService {
         private KvResult readPage(KvStore store, RangeRequest request) {
             boolean isSinglePage =
                     request.getCountOnly() || request.getRangeEnd().isEmpty();
+            if (!isSinglePage && request.getSortTarget() != SortTarget.KEY) {
+                return readSortedPage(store, request);
+            }
             KvResult read = isSinglePage ? store.range(request) : store.page(request, PAGE_BYTES);
             if (read.isError()) {
                 return read;
@@ -152,6 +168,25 @@ final class RangeStreamService {
                 page.setCount(sentKeys + (page.getMore() ? countRemaining(store) : 0));
             }
             return toMessage(page.setHeader(responder.header(headerRevision)));
+        }
+
+        private KvResult readSortedPage(KvStore store, RangeRequest request) {
+            KvParts parts = sorted;
+            if (parts == null) {
+                parts = store.range(request, PAGE_BYTES, caller::hasGivenUp);
+                sorted = parts;
+                if (isClosed) {
+                    parts.close();
+                }
+            }
+            if (parts.isError()) {
+                return KvResult.failed(parts.error());
+            }
+            KvResult read = KvResult.of(parts.revision(), parts.next());
+            sortedBytesRead += read.body().length;
+            isLast = sortedBytesRead == parts.bytes();
+            RangeResponse.Builder page = parse(read).toBuilder();
+            return toMessage(isLast ? page.setHeader(responder.header(read.revision())) : page);
         }
 
         private RangeRequest requestAfter(ByteString key, RangeRequest request, int keys) {

@@ -95,6 +95,15 @@ class RangeStreamTest {
             all().setKeysOnly(true).setSerializable(true).build(),
             all().setCountOnly(true).build(),
             all().setRevision(past).build(),
+            all().setSortTarget(SortTarget.MOD).build(),
+            all().setSortTarget(SortTarget.VERSION).setLimit(KEYS - 1).build(),
+            all().setSortTarget(SortTarget.VALUE)
+                    .setKeysOnly(true)
+                    .setRevision(past)
+                    .build(),
+            all().setSortTarget(SortTarget.CREATE)
+                    .setKey(ByteString.copyFromUtf8("key9"))
+                    .build(),
             all().clearRangeEnd().setKey(ByteString.copyFromUtf8("key1003")).build(),
             all().setKey(ByteString.copyFromUtf8("kex"))
                     .setRangeEnd(ByteString.copyFromUtf8("key"))
@@ -141,7 +150,9 @@ class RangeStreamTest {
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
         assertFails(
-                stream(all().setSortTarget(SortTarget.MOD).build()),
+                stream(all().setSortTarget(SortTarget.MOD)
+                        .setSortOrder(SortOrder.ASCEND)
+                        .build()),
                 Status.Code.UNIMPLEMENTED,
                 "RangeStream does not support custom sort orders");
         assertFails(
