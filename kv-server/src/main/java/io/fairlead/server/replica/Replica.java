@@ -36,6 +36,7 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Internal;
 import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.MemoryBudget;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -901,12 +903,29 @@ public final class Replica implements AutoCloseable {
         return store.currentRevision();
     }
 
-    /** Defragments this member's store: reclaims the disk space of deleted data in the background. */
+    /**
+     * Defragments this member's store, and completes when the disk space of deleted data is free. Without a leader, it
+     * only starts the work: the store keeps deleted versions until it applies another log entry.
+     */
     public CompletionStage<Void> giveRoomBack(Caller caller) {
-        return read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, any -> {
-            any.giveRoomBack();
-            return null;
-        });
+        return read(
+                        caller,
+                        Need.ROOT,
+                        Freshness.LOCAL,
+                        Length.SHORT,
+                        any -> standing().hasLeader())
+                .thenCompose(hasLeader -> {
+                    if (!hasLeader) {
+                        store.giveRoomBack();
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    return quota.reclaimSpace().exceptionally(failure -> {
+                        Throwable cause = Failures.unwrap(failure);
+                        throw cause instanceof RaftException
+                                ? refusals.record(ReplicaException.of(cause))
+                                : new CompletionException(cause);
+                    });
+                });
     }
 
     /** How large the store may grow, in bytes; negative for no limit. */

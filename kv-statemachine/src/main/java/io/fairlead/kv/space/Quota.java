@@ -57,6 +57,7 @@ public final class Quota implements AutoCloseable {
 
     private record Waiter(long cost, CompletableFuture<Outcome> outcome, Worker.Timer timeout) {}
 
+    private final RaftGroup<KvResult> group;
     private final KvStore store;
     private final Worker worker;
     private final long bytes;
@@ -82,6 +83,7 @@ public final class Quota implements AutoCloseable {
      * @param compactsHistory whether the oldest history is compacted when the store approaches the quota
      */
     public Quota(RaftGroup<KvResult> group, KvStore store, Workers workers, long bytes, boolean compactsHistory) {
+        this.group = group;
         this.store = store;
         this.bytes = bytes == 0 ? DEFAULT_BYTES : bytes;
         limit = bytes < 0 ? UNLIMITED : Math.min(this.bytes, UNLIMITED);
@@ -168,6 +170,14 @@ public final class Quota implements AutoCloseable {
                     .handle((done, failure) -> refused.complete(KvResult.failed(KvError.NO_SPACE)));
         });
         return refused;
+    }
+
+    /**
+     * Frees the space of all compacted versions. Completes when the quota no longer counts them, which requires a
+     * leader, and that reads which began before the compaction have ended.
+     */
+    public CompletionStage<Void> reclaimSpace() {
+        return QuotaCompaction.reclaim(group, store).thenRun(this::requestCheck);
     }
 
     private void requestCheck() {

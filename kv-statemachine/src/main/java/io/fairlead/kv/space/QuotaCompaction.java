@@ -126,8 +126,12 @@ final class QuotaCompaction {
                 });
     }
 
-    /** Completes with the compacted revision whose space has been returned. */
     private CompletionStage<Long> reclaim() {
+        return reclaim(group, store);
+    }
+
+    /** Completes with the compacted revision whose space has been returned. */
+    static CompletionStage<Long> reclaim(RaftGroup<KvResult> group, KvStore store) {
         long revision = store.compactedRevision();
         // The store's newest view pins the deleted versions until another log entry is applied. This one changes
         // nothing.

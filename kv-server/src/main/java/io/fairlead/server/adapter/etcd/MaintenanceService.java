@@ -69,7 +69,7 @@ final class MaintenanceService {
                 DefragmentRequest.getDefaultInstance(),
                 DefragmentResponse.getDefaultInstance(),
                 (caller, request, reply) -> responder.sendMessage(
-                        replica.giveRoomBack(caller).thenApply(begun -> DefragmentResponse.getDefaultInstance()),
+                        replica.giveRoomBack(caller).thenApply(done -> DefragmentResponse.getDefaultInstance()),
                         reply));
         rpcs.unary(
                 SERVICE + "MoveLeader",

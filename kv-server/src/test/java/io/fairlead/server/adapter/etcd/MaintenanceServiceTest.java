@@ -165,6 +165,36 @@ class MaintenanceServiceTest {
     }
 
     @Test
+    void a_put_succeeds_directly_after_compaction_defragmentation_and_disarming(@TempDir Path data) throws Exception {
+        try (OneMember member = new OneMember(data, "--quota-backend-bytes=53248", "--auto-compaction-retention=0");
+                Calls calls = new Calls(member.port())) {
+            assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> put(calls, 4096)))
+                    .hasMessageContaining("database space exceeded");
+            AlarmResponse raised = alarms(calls);
+            long revision = raised.getHeader().getRevision();
+
+            calls.call(
+                    "etcdserverpb.KV/Compact",
+                    CompactionRequest.newBuilder().setRevision(revision).build(),
+                    CompactionResponse.getDefaultInstance());
+            calls.call(
+                    "etcdserverpb.Maintenance/Defragment",
+                    DefragmentRequest.getDefaultInstance(),
+                    DefragmentResponse.getDefaultInstance());
+            calls.call(
+                    "etcdserverpb.Maintenance/Alarm",
+                    AlarmRequest.newBuilder()
+                            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                            .setMemberID(raised.getHeader().getMemberId())
+                            .setAlarm(AlarmType.NOSPACE)
+                            .build(),
+                    AlarmResponse.getDefaultInstance());
+
+            assertThat(put(calls, 64)).isEqualTo(revision + 1);
+        }
+    }
+
+    @Test
     void whoever_wants_to_join_is_told_who_is_there(@TempDir Path data) throws Exception {
         try (OneMember member = new OneMember(data, "--name=n1");
                 Calls calls = new Calls(member.port())) {
