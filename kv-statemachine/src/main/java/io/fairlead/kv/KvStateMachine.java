@@ -82,6 +82,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
                 writer.auth().accounts(),
                 writer.limits().limits(),
                 writer.featureLevel().current().number());
+        writer.keys().countIn(store.counters());
     }
 
     private static StoreWriter writerOf(KvDatabase db, KvOptions options) {
@@ -264,6 +265,15 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
     @Override
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
+        store.counters().add(StoreCounters.Kind.RESTORES_IN_PROGRESS, 1);
+        try {
+            replaceDatabase(snapshot, lastIncludedIndex);
+        } finally {
+            store.counters().add(StoreCounters.Kind.RESTORES_IN_PROGRESS, -1);
+        }
+    }
+
+    private void replaceDatabase(InputStream snapshot, long lastIncludedIndex) throws IOException {
         Path next = directories.next();
         FileStream.read(snapshot, next);
         KvDatabase restored = KvDatabase.open(next, options);
@@ -291,6 +301,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         db.release();
         db = restored;
         writer = restoredWriter;
+        writer.keys().countIn(store.counters());
         dispatch = new CommandDispatch(writer, this::commit, this::freeze);
         compactor = new Compactor(db, options);
         compactor.request(writer.keys().compactedRevision());

@@ -74,6 +74,7 @@ public final class KvStore {
     private static final int HASH_REVISION = 4;
 
     private final Views views;
+    private final StoreCounters counters = new StoreCounters();
     private final Supplier<Compactor> compactor;
     private volatile Accounts accounts;
     private volatile Limits limits;
@@ -100,6 +101,7 @@ public final class KvStore {
 
     /** Executes a range request, which must have been validated. The body is that of a {@code RangeResponse}. */
     public KvResult range(RangeRequest request) {
+        counters.add(StoreCounters.Kind.RANGES, 1);
         return read(keySpace -> {
             Optional<KvError> wrong = RangeQuery.check(keySpace, request);
             if (wrong.isPresent()) {
@@ -122,6 +124,7 @@ public final class KvStore {
      *     or if there is not enough memory to sort the keys
      */
     public KvParts range(RangeRequest request, int partBytes, BooleanSupplier hasGivenUp) {
+        counters.add(StoreCounters.Kind.RANGES, 1);
         return parts(request, RangeParts.Fields.FOUND, partBytes, hasGivenUp);
     }
 
@@ -168,6 +171,7 @@ public final class KvStore {
      * and must not specify another sort order.
      */
     public KvResult page(RangeRequest request, int maxBytes) {
+        counters.add(StoreCounters.Kind.RANGES, 1);
         return read(keySpace -> {
             Optional<KvError> wrong = RangeQuery.check(keySpace, request);
             if (wrong.isPresent()) {
@@ -188,6 +192,7 @@ public final class KvStore {
         if (!KvRequests.isReadOnly(request)) {
             throw new IllegalArgumentException("the transaction is not read-only; propose it as a command instead");
         }
+        counters.add(StoreCounters.Kind.TXNS, 1);
         return read(keySpace -> {
             ProtoWriter out = new ProtoWriter(USUAL_RESPONSE_BYTES, MAX_TXN_BYTES);
             Optional<KvError> wrong = Txns.read(keySpace, request, out);
@@ -268,6 +273,16 @@ public final class KvStore {
      */
     public KvBackup backup(List<Member> members, int blobBytes) {
         return new KvBackup(views.acquire(), members, blobBytes);
+    }
+
+    /** Returns the counts of this member's operations. */
+    public StoreCounters counters() {
+        return counters;
+    }
+
+    /** Returns the number of keys at the latest revision. */
+    public long keyCount() {
+        return read(keySpace -> keySpace.count(KeyRange.all(), 0));
     }
 
     /** Returns the latest revision. A new store is at revision 1. */

@@ -20,6 +20,7 @@ import io.fairlead.server.service.healthcheck.ProbeAddressFilter;
 import io.fairlead.server.service.healthcheck.RegistryServices;
 import io.fairlead.server.service.healthcheck.TaskStatistics;
 import io.fairlead.server.tls.TlsPort;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
 import java.util.Optional;
 
@@ -42,6 +43,7 @@ final class AdapterWiring {
             Authenticator authenticator,
             AdapterHost host,
             TaskStatistics probeStatistics,
+            PrometheusRegistry metrics,
             StartupResources startup) {
         ServerConfig config = consensus.config();
         Replica replica = storeServices.replica();
@@ -88,6 +90,7 @@ final class AdapterWiring {
                     peers,
                     peerHandler,
                     stats,
+                    metrics,
                     routes.of(module.protocol()),
                     rpcs,
                     host));

@@ -77,7 +77,7 @@ public record ClientEndpoints(
         ReflectionService.addTo(rpcs);
         TaskStatistics probes = TaskStatistics.ofProbes();
         WebRoutes routes = AdapterWiring.start(
-                consensus, storeServices, tls.peers(), rpcs, authenticator, adapterPorts, probes, startup);
+                consensus, storeServices, tls.peers(), rpcs, authenticator, adapterPorts, probes, registry, startup);
         RegistryMetrics.register(registry, storeServices.selfPreservation());
         RegistryMetrics.register(registry, probes);
 

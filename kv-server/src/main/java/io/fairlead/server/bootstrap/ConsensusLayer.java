@@ -22,6 +22,7 @@ import io.fairlead.server.members.MemberPublisher;
 import io.fairlead.server.members.Members;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.observability.diagnostics.LatencyTracker;
+import io.fairlead.server.observability.metrics.MemberMetrics;
 import io.fairlead.server.observability.metrics.RaftMetrics;
 import io.fairlead.server.replica.DocumentSizes;
 import io.fairlead.server.tls.TlsPort;
@@ -73,7 +74,8 @@ public record ConsensusLayer(
                 config.clusterId(), () -> membersFuture.thenApply(Members::list).getNow(List.of()), Version.PAGE);
         LatencyTracker latencies =
                 new LatencyTracker(new RaftMetrics(registry, DataDirectory.KV_GROUP), DataDirectory.KV_GROUP);
-        RaftNode node = openNode(config, tls.peers(), raft, latencies, peerHandler, network);
+        NettyTransport transport = transport(config, tls.peers(), peerHandler);
+        RaftNode node = openNode(config, raft, latencies, network.apply(transport));
         startup.track(node);
         ClusterFile cluster = ClusterFile.read(config.dataDirectory());
         cluster.saveTokenIfAbsent(config.clusterToken());
@@ -95,6 +97,7 @@ public record ConsensusLayer(
                 tls.peers().isPresent() ? "https://" : "http://",
                 isUpgradedFromPreview);
         membersFuture.complete(members);
+        MemberMetrics.register(registry, group, transport::peerStats);
         group.addListener(new LeaderLossLogger(group, config.electionTimeout()));
         group.addListener(new PeerAddressUpdater(group, config.self().address()));
         identity.peers().forEach(node::addPeer);
@@ -197,13 +200,7 @@ public record ConsensusLayer(
         return elections.compareTo(MIN_LEADER_WAIT) > 0 ? elections : MIN_LEADER_WAIT;
     }
 
-    private static RaftNode openNode(
-            ServerConfig config,
-            Optional<TlsPort> tls,
-            RaftConfig raft,
-            Metrics metrics,
-            PeerHttpHandler pages,
-            UnaryOperator<Transport> network) {
+    private static NettyTransport transport(ServerConfig config, Optional<TlsPort> tls, PeerHttpHandler pages) {
         NettyTransportConfig.Builder transportConfig = NettyTransportConfig.builder(
                         config.clusterId(),
                         config.self().id(),
@@ -211,11 +208,15 @@ public record ConsensusLayer(
                 .advertisedAddress(config.self().address())
                 .guests(pages);
         tls.ifPresent(port -> transportConfig.tls(port.forPeers()));
+        return new NettyTransport(transportConfig.build());
+    }
+
+    private static RaftNode openNode(ServerConfig config, RaftConfig raft, Metrics metrics, Transport transport) {
         return RaftNode.builder()
                 .clusterId(config.clusterId())
                 .memberId(config.self().id())
                 .dataDirectory(config.dataDirectory())
-                .transport(network.apply(new NettyTransport(transportConfig.build())))
+                .transport(transport)
                 .config(raft)
                 .loops(1)
                 .metrics(metrics)

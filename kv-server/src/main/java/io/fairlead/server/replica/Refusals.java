@@ -2,6 +2,7 @@ package io.fairlead.server.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import io.fairlead.server.common.Internal;
 import io.fairlead.server.limits.Limit;
 import java.util.EnumMap;
 import java.util.Map;
@@ -10,6 +11,10 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts the requests that failed with a {@link ReplicaException}, by reason. <b>Threads:</b> any. */
 public final class Refusals {
     private final Map<ReplicaException.Reason, LongAdder> counts = new EnumMap<>(ReplicaException.Reason.class);
+
+    private final LongAdder failedProposals = new LongAdder();
+    private final LongAdder failedBarriers = new LongAdder();
+    private final LongAdder timedOutBarriers = new LongAdder();
 
     Refusals() {
         for (ReplicaException.Reason reason : ReplicaException.Reason.values()) {
@@ -31,6 +36,36 @@ public final class Refusals {
             queue.count();
         }
         return record(translated);
+    }
+
+    /** Counts a write that Raft did not report as applied, including one that its caller canceled. */
+    void countFailedProposal() {
+        failedProposals.increment();
+    }
+
+    /** Translates and counts the failure of a linearizable read's barrier. */
+    ReplicaException recordFailedBarrier(Throwable failure) {
+        ReplicaException translated = ReplicaException.of(failure);
+        (translated.reason() == ReplicaException.Reason.TIMED_OUT ? timedOutBarriers : failedBarriers).increment();
+        return record(translated);
+    }
+
+    /** {@return how many writes were proposed and failed} */
+    @Internal
+    public long failedProposals() {
+        return failedProposals.sum();
+    }
+
+    /** {@return how many linearizable reads got no read index, not counting timeouts} */
+    @Internal
+    public long failedBarriers() {
+        return failedBarriers.sum();
+    }
+
+    /** {@return how many linearizable reads timed out while they waited for a read index} */
+    @Internal
+    public long timedOutBarriers() {
+        return timedOutBarriers.sum();
     }
 
     /** {@return how many failed for a reason} */

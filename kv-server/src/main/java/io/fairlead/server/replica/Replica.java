@@ -394,6 +394,7 @@ public final class Replica implements AutoCloseable {
 
         @Override
         public void onFailed(RaftException failure) {
+            refusals.countFailedProposal();
             recordIfSlow(caller, request, startNanos);
             if (failure.effect() != RaftException.Effect.NONE) {
                 caller.noteWrite();
@@ -465,7 +466,7 @@ public final class Replica implements AutoCloseable {
             caller.behind(barriers, failure -> {
                 if (failure != null) {
                     recordIfSlow(caller, request, done.startNanos);
-                    done.completeExceptionally(refusals.record(ReplicaException.of(failure)));
+                    done.completeExceptionally(refusals.recordFailedBarrier(failure));
                 } else if (store.awaitsRevisionSkip()) {
                     // Any command makes the revision final. What is derived from the provisional one could be used
                     // twice.

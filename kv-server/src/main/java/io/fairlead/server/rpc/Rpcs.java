@@ -1,6 +1,7 @@
 package io.fairlead.server.rpc;
 
 import com.google.protobuf.Message;
+import io.fairlead.server.common.Internal;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,6 +18,8 @@ public final class Rpcs {
     private final Map<String, Rpc> methods = new LinkedHashMap<>();
     private final Map<String, Integer> maxRequestBytes = new HashMap<>();
     private final Tracer tracer;
+    private final ClientVersions unaryClients = new ClientVersions();
+    private final ClientVersions streamingClients = new ClientVersions();
 
     /** Creates an empty registry without tracing. */
     public Rpcs() {
@@ -46,6 +49,12 @@ public final class Rpcs {
     /** Returns a method's own limit for the size of a request, or {@code usual} if it has none. */
     public int maxRequestBytes(String name, int usual) {
         return maxRequestBytes.getOrDefault(name, usual);
+    }
+
+    /** Returns the counts of unary or of streaming calls by client version. */
+    @Internal
+    public ClientVersions clientVersions(boolean isUnary) {
+        return isUnary ? unaryClients : streamingClients;
     }
 
     /** Returns the method with this name, or null. */

@@ -92,6 +92,7 @@ public final class GrpcDispatcher {
         if (rpc == null) {
             call.reject(rpcs.unknown(path.toString().replaceFirst("^/", "")));
         } else {
+            rpcs.clientVersions(rpc instanceof UnaryRpc<?>).count(headers.get(GrpcHeaders.CLIENT_VERSION));
             call.open(rpc, headers, rpcs.maxRequestBytes(rpc.name(), maxMessageBytes));
         }
     }

@@ -31,6 +31,7 @@ final class GrpcHeaders {
 
     static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
     static final AsciiString IDENTITY = AsciiString.cached("identity");
+    static final AsciiString CLIENT_VERSION = AsciiString.cached("client-api-version");
     static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
 
     private static final AsciiString TRACE_PARENT = AsciiString.cached("traceparent");

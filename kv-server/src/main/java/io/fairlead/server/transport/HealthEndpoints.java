@@ -8,6 +8,7 @@ import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.IndexAllowance;
+import io.fairlead.server.observability.metrics.HealthMetrics;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -36,9 +37,11 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
     private static final String HEALTHY = "";
 
     private final Replica replica;
+    private final HealthMetrics metrics;
     private final Map<String, Map<String, Check>> checks = new LinkedHashMap<>();
 
-    HealthEndpoints(Replica replica) {
+    HealthEndpoints(Replica replica, HealthMetrics metrics) {
+        this.metrics = metrics;
         this.replica = replica;
         Check localRead = () -> checkRead(Freshness.LOCAL);
         checks.put("/livez", Map.of("serializable_read", localRead));
@@ -84,6 +87,7 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
                 allHealthy = allHealthy.compose(healthySoFar -> check.getValue()
                         .get()
                         .map(problem -> {
+                            metrics.countCheck(path.split("/", -1)[1], check.getKey(), problem.isEmpty());
                             report.append(problem.isEmpty() ? "[+]" : "[-]")
                                     .append(check.getKey())
                                     .append(problem.isEmpty() ? " ok\n" : " failed: " + problem + "\n");
@@ -123,6 +127,7 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
                     return checkRead(isLocal ? Freshness.LOCAL : Freshness.LINEARIZABLE)
                             .map(problem -> problem.isEmpty() ? HEALTHY : "RANGE ERROR:" + problem);
                 })
+                .onSuccess(problem -> metrics.countHealth(problem.isEmpty()))
                 .onSuccess(problem -> OpsEndpoints.respond(
                         request,
                         problem.isEmpty() ? 200 : 503,

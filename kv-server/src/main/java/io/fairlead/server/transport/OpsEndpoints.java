@@ -1,42 +1,28 @@
 package io.fairlead.server.transport;
 
 import io.fairlead.server.Version;
+import io.fairlead.server.observability.metrics.HealthMetrics;
+import io.fairlead.server.observability.metrics.MetricsText;
 import io.fairlead.server.replica.Replica;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Objects;
 
 /** Serves the health, version and metrics endpoints. */
 public final class OpsEndpoints implements Handler<HttpServerRequest> {
     static final String TEXT = "text/plain; charset=utf-8";
 
-    /** The JVM metrics. They are initialized lazily, because they would take 10% of the startup time. */
-    private static final class Jvm {
-        static final PrometheusRegistry METRICS = new PrometheusRegistry();
-
-        static {
-            JvmMetrics.builder().register(METRICS);
-        }
-    }
-
     private final HealthEndpoints health;
 
     private final PrometheusRegistry metrics;
-    private final PrometheusTextFormatWriter writer =
-            PrometheusTextFormatWriter.builder().build();
 
     /** Creates the endpoints for {@code replica} and {@code metrics}. */
     public OpsEndpoints(Replica replica, PrometheusRegistry metrics) {
-        this.health = new HealthEndpoints(replica);
+        this.health = new HealthEndpoints(replica, new HealthMetrics(metrics));
         this.metrics = metrics;
     }
 
@@ -62,21 +48,10 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
     /** Scrapes on a worker thread: the output has thousands of lines, and the first scrape loads many classes. */
     private void handleMetrics(HttpServerRequest request) {
         Objects.requireNonNull(Vertx.currentContext())
-                .executeBlocking(this::scrapeMetrics, false)
+                .executeBlocking(() -> MetricsText.scrape(metrics), false)
                 .onComplete(
-                        text -> respond(request, 200, PrometheusTextFormatWriter.CONTENT_TYPE, text),
+                        text -> respond(request, 200, MetricsText.CONTENT_TYPE, text),
                         failure -> respond(request, 500, TEXT, "the metrics cannot be read: " + failure + "\n"));
-    }
-
-    private String scrapeMetrics() {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        try {
-            writer.write(text, metrics.scrape());
-            writer.write(text, Jvm.METRICS.scrape());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString(java.nio.charset.StandardCharsets.UTF_8);
     }
 
     static void respond(HttpServerRequest request, int status, String type, String body) {

@@ -3,6 +3,7 @@ package io.fairlead.kv.apply;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvRequests;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.mvcc.MvccWriter;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
@@ -73,6 +74,7 @@ public final class KeyExecutor {
         if (wrong.isPresent()) {
             return KvResult.failed(wrong.get());
         }
+        keys.counters().add(StoreCounters.Kind.TXNS, 1);
         if (Txns.readsPast(txn) && store.hasUncommitted()) {
             commit.run(); // the past is read from what is committed
         }

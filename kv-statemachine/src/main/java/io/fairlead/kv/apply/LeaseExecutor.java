@@ -3,6 +3,7 @@ package io.fairlead.kv.apply;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.Lease;
+import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
 import io.fairlead.kv.mvcc.MvccWriter;
@@ -83,6 +84,7 @@ public final class LeaseExecutor {
             return refusal.get();
         }
         leases.grant(id, Math.max(1, seconds), user);
+        keys.counters().add(StoreCounters.Kind.LEASES_GRANTED, 1);
         ProtoWriter out = new ProtoWriter(32);
         out.int64(GRANTED_ID, id);
         out.int64(GRANTED_TTL, Math.max(1, seconds));
@@ -115,6 +117,7 @@ public final class LeaseExecutor {
             isEmpty = attached.isAll();
         }
         leases.remove(id);
+        keys.counters().add(StoreCounters.Kind.LEASES_ENDED, 1);
         return KvResult.of(keys.revision());
     }
 
@@ -149,6 +152,8 @@ public final class LeaseExecutor {
                     break;
                 }
                 leases.remove(lease.id());
+                keys.counters().add(StoreCounters.Kind.LEASES_ENDED, 1);
+                keys.counters().add(StoreCounters.Kind.LEASES_EXPIRED, 1);
             }
             expired++;
         }
@@ -169,6 +174,7 @@ public final class LeaseExecutor {
 
     private void delete(long lease, LeaseTable.Keys attached) {
         keys.deleteLive(attached.keys());
+        keys.counters().add(StoreCounters.Kind.DELETES, attached.keys().size());
         tree.deleted(attached.keys());
         if (!attached.isAll()) {
             leases.deletedUpTo(lease, attached.keys().get(attached.keys().size() - 1));

@@ -2,6 +2,7 @@ package io.fairlead.kv.lease;
 
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.StoreCounters;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftException;
@@ -59,6 +60,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final Clock clock;
     private final Worker worker;
     private final LeaderCalls calls;
+    private final StoreCounters counters;
     private final long electionMillis;
     private final LeaseBrake brake;
     private @Nullable LeaseLeader leader;
@@ -85,6 +87,7 @@ public final class LeaseKeeper implements AutoCloseable {
             LeaseBrake brake) {
         this.brake = brake;
         this.group = group;
+        counters = store.counters();
         this.store = store;
         this.clock = clock;
         worker = workers.start("lease-keeper");
@@ -106,6 +109,7 @@ public final class LeaseKeeper implements AutoCloseable {
      * @return the new time to live in seconds; 0 if the lease does not exist
      */
     public CompletionStage<Long> renew(long lease) {
+        counters.add(StoreCounters.Kind.LEASE_RENEWALS, 1);
         return calls.call(lease, true).thenApply(TimeToLive::grantedSeconds);
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.Revision;
+import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
@@ -50,6 +51,7 @@ public final class MvccWriter implements KeySpace {
     private final byte[] revisionKey = new byte[Records.TOMBSTONE_KEY_BYTES];
     private final byte[] trailer = new byte[Records.TRAILER_BYTES];
 
+    private StoreCounters counters = new StoreCounters();
     private View committed;
     private long revision;
     private long compactedRevision;
@@ -85,6 +87,16 @@ public final class MvccWriter implements KeySpace {
         counts = readCounts();
         committed = new View(db, state, counts, hot, tables);
         made = new ChangeBatch(revision);
+    }
+
+    /** Counts further operations in {@code shared}, which outlives this writer when a snapshot is installed. */
+    public void countIn(StoreCounters shared) {
+        counters = shared;
+    }
+
+    /** Returns the counters of operations. */
+    public StoreCounters counters() {
+        return counters;
     }
 
     /** The state after the last commit, for publication. */
@@ -137,6 +149,8 @@ public final class MvccWriter implements KeySpace {
     /** Sets a key; the key belongs to the store from here on, the value is copied. */
     public void put(byte[] key, ByteString value, long lease) {
         int valueLength = value.size();
+        counters.add(StoreCounters.Kind.PUTS, 1);
+        counters.add(StoreCounters.Kind.PUT_BYTES, (long) key.length + valueLength);
         if (account.has(key)) {
             long before = get(key, 0, true, found) ? found.valueLength() : -1;
             account.put(key, value, before);
@@ -167,6 +181,7 @@ public final class MvccWriter implements KeySpace {
 
     /** Deletes the live keys of a range, one change each in their order. Returns how many. */
     public long delete(KeyRange range) {
+        counters.add(StoreCounters.Kind.DELETES, 1);
         if (range.isSingle()) {
             if (!get(range.from(), 0, false, found)) {
                 return 0;

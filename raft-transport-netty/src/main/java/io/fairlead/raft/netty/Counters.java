@@ -2,6 +2,7 @@ package io.fairlead.raft.netty;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What happened since the transport was made. Any thread counts; {@link #snapshot} reads. */
@@ -19,6 +20,9 @@ final class Counters {
     final LongAdder handshakesRefusedByPeers = new LongAdder();
     final LongAdder malformedFrames = new LongAdder();
     final LongAdder oversizedFrames = new LongAdder();
+    /** The counters of the current peers, by member ID. */
+    final Map<Long, PeerCounters> peers = new ConcurrentHashMap<>();
+
     private final Map<DropCause, LongAdder> drops = new EnumMap<>(DropCause.class);
 
     Counters() {

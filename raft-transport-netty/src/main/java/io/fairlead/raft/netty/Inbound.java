@@ -58,12 +58,20 @@ final class Inbound {
             return;
         }
         shared.counters().bytesReceived.add(in.readableBytes());
+        PeerCounters sender = senderCounters();
+        if (sender != null) {
+            sender.bytesReceived.add(in.readableBytes());
+        }
         try {
             assembler.read(in, sink);
         } finally {
             shared.counters().framesReceived.add(frames);
             frames = 0;
         }
+    }
+
+    private @Nullable PeerCounters senderCounters() {
+        return admitted == null ? null : shared.counters().peers.get(admitted.memberId());
     }
 
     private void onFrame(Frame frame) {
@@ -114,6 +122,10 @@ final class Inbound {
     void onFailure(Throwable failure) {
         if (closed) {
             return;
+        }
+        PeerCounters sender = senderCounters();
+        if (sender != null) {
+            sender.receiveFailures.increment();
         }
         Object peer = admitted == null ? "unknown" : admitted.memberId();
         if (failure instanceof MalformedFrameException malformed) {

@@ -145,6 +145,7 @@ final class Link {
             ByteBuf batch = nextBatch(to);
             if (batch.isReadable()) {
                 shared.counters().bytesSent.add(batch.readableBytes());
+                peer.counters().bytesSent.add(batch.readableBytes());
                 writeInPieces(to, batch);
                 written = true;
             } else {
@@ -322,6 +323,7 @@ final class Link {
     /** Nothing of it was sent, which who sent it may want to know. */
     private void drop(Outgoing outgoing, DropCause cause) {
         shared.counters().dropped(cause);
+        peer.counters().sendFailures.increment();
         shared.receiver().onNotSent(outgoing.groupId, outgoing.message);
     }
 

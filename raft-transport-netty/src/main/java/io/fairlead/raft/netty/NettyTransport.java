@@ -141,6 +141,13 @@ public final class NettyTransport implements Transport {
         return counters.snapshot();
     }
 
+    /** {@return a snapshot of the counters of each current peer, by member ID} */
+    public Map<Long, PeerStats> peerStats() {
+        Map<Long, PeerStats> stats = new HashMap<>();
+        counters.peers.forEach((memberId, peer) -> stats.put(memberId, peer.snapshot()));
+        return stats;
+    }
+
     /**
      * {@inheritDoc} A call for this member itself is ignored. An address that is not of the form {@code host:port} is
      * logged as an error and ignored, because it may come from a replicated configuration and must not stop every

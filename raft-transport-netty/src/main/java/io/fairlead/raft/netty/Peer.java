@@ -26,6 +26,7 @@ final class Peer {
     private final long memberId;
     private final EventLoop loop;
     private final Map<Lane, Link> links = new EnumMap<>(Lane.class);
+    private final PeerCounters counters = new PeerCounters();
     private Address address;
     /** Where the member itself says that it is, if it says so. */
     private @Nullable Address ownWord;
@@ -44,6 +45,7 @@ final class Peer {
         this.memberId = memberId;
         this.address = address;
         this.loop = loop;
+        shared.counters().peers.put(memberId, counters);
         for (Lane lane : Lane.values()) {
             links.put(lane, new Link(shared, this, lane, loop, sendQueue));
         }
@@ -51,6 +53,10 @@ final class Peer {
 
     long memberId() {
         return memberId;
+    }
+
+    PeerCounters counters() {
+        return counters;
     }
 
     EventLoop loop() {
@@ -135,6 +141,7 @@ final class Peer {
     void close() {
         assert loop.inEventLoop();
         links.values().forEach(Link::close);
+        shared.counters().peers.remove(memberId, counters);
     }
 
     /** Whoever answered there cannot be talked to. */
@@ -150,6 +157,9 @@ final class Peer {
     /** A link is ready for messages. */
     void onReady(Lane lane) {
         problem = "";
+        if (lane == Lane.ENTRIES) {
+            counters.setConnected(true);
+        }
         if (warned) {
             LOG.info(
                     "peer reachable again: peer={} address={} lane={} after_ms={} attempts={}",
@@ -167,6 +177,9 @@ final class Peer {
 
     /** A link broke, or could not be made. */
     void onFailure(Lane lane, String cause, boolean lostMessages) {
+        if (lane == Lane.ENTRIES) {
+            counters.setConnected(false);
+        }
         long now = System.nanoTime();
         if (failures == 0) {
             failingSinceNanos = now;

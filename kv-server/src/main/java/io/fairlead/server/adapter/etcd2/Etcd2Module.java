@@ -40,7 +40,7 @@ public final class Etcd2Module implements AdapterModule {
     @Override
     public void start(AdapterContext context) {
         if (context.config().clients().hasV2()) {
-            new KeysRoutes(context.replica()).addTo(context.routes());
+            new KeysRoutes(context.replica(), context.metrics()).addTo(context.routes());
             context.replica().checkDirectWrites(NodeTree.DIRECTORY_MARKERS, new MarkerWriteCheck());
         }
     }

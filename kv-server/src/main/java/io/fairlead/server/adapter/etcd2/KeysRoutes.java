@@ -28,6 +28,7 @@ import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.replica.UpdateQueues;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -38,10 +39,12 @@ import java.util.stream.Collectors;
 public final class KeysRoutes {
     private final Replica replica;
     private final WaitGuard guard;
+    private final KeysMetrics metrics;
     private final UpdateQueues<String> appends = new UpdateQueues<>();
 
     /** Creates routes backed by the store of {@code replica}. */
-    public KeysRoutes(Replica replica) {
+    public KeysRoutes(Replica replica, PrometheusRegistry registry) {
+        this.metrics = new KeysMetrics(registry);
         this.replica = replica;
         this.guard = new WaitGuard(replica);
     }
@@ -52,14 +55,18 @@ public final class KeysRoutes {
                 RoutePolicy.DEFAULT.withErrors(failure -> KeysException.toResponse(failure, replica.revision())));
         for (String method : List.of("GET", "PUT", "POST", "DELETE")) {
             routes.add(method, "/v2/keys/{key*}", request -> {
+                metrics.countReceived(method);
                 long index = replica.revision(); // Clients watch from this index if a key is not found.
                 MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
                 return completedFuture(request)
                         .thenCompose(this::parse)
-                        .thenCompose(
-                                parsed -> method.equals("GET") ? get(parsed, account) : enqueueWrite(parsed, account))
+                        .thenCompose(parsed -> execute(parsed, account))
                         .whenComplete((response, failure) -> account.close())
-                        .exceptionally(failure -> KeysException.toResponse(failure, index));
+                        .exceptionally(failure -> {
+                            WebResponse response = KeysException.toResponse(failure, index);
+                            metrics.countFailure(method, response.status());
+                            return response;
+                        });
             });
         }
         routes.add("GET", "/v2/members", request -> members(request).thenApply(KeysRoutes::membersResponse));
@@ -72,6 +79,17 @@ public final class KeysRoutes {
                                 all.stream()
                                         .flatMap(member -> member.getClientURLsList().stream())
                                         .collect(Collectors.joining(", ")))));
+    }
+
+    private CompletionStage<WebResponse> execute(KeysRequest request, MemoryBudget.Account account) {
+        long startNanos = System.nanoTime();
+        boolean isRead = request.method().equals("GET");
+        return (isRead ? get(request, account) : enqueueWrite(request, account)).thenApply(response -> {
+            if (!isRead || !request.flag("wait")) {
+                metrics.recordSuccess(request.method(), startNanos);
+            }
+            return response;
+        });
     }
 
     private CompletionStage<List<Member>> members(WebRequest request) {

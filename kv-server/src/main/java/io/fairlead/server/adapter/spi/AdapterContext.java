@@ -12,6 +12,7 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.registry.Registry;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
 
 /**
@@ -27,6 +28,7 @@ import java.time.Clock;
  * @param peers sends requests to all members
  * @param peerHandler responds to such requests
  * @param stats this member's statistics
+ * @param metrics receives metrics, which {@code /metrics} serves
  * @param routes receives HTTP routes, which all client ports serve
  * @param rpcs receives gRPC methods, which all client ports serve
  * @param host opens further ports
@@ -42,6 +44,7 @@ public record AdapterContext(
         PeerFanOut peers,
         PeerHttpHandler peerHandler,
         MemberStats stats,
+        PrometheusRegistry metrics,
         WebRoutes routes,
         Rpcs rpcs,
         AdapterHost host) {

@@ -2,6 +2,7 @@ package io.fairlead.server.observability.metrics;
 
 import io.fairlead.raft.Metric;
 import io.fairlead.raft.spi.Metrics;
+import io.fairlead.server.common.DurationCounts;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -9,8 +10,11 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
 /**
@@ -23,6 +27,7 @@ public final class RaftMetrics implements Metrics {
     private static final double SHORTEST_SECONDS = 10e-6;
     private static final int BUCKETS = 18;
     private static final double NANOS = 1e-9;
+    private static final long SLOW_APPLY_NANOS = 100_000_000;
 
     private final PrometheusRegistry registry;
     private final long observedGroup;
@@ -104,6 +109,9 @@ public final class RaftMetrics implements Metrics {
     private static final class PrometheusRecorder implements Recorder {
         private final Map<Metric, CounterDataPoint> counters = new EnumMap<>(Metric.class);
         private final Map<Metric, DistributionDataPoint> distributions = new EnumMap<>(Metric.class);
+        private final Map<Metric, DurationCounts> aliases = new EnumMap<>(Metric.class);
+        private final LongAdder logBytes = new LongAdder();
+        private final Counter slowApplies;
 
         PrometheusRecorder(PrometheusRegistry registry) {
             Histogram stages = seconds(
@@ -142,12 +150,25 @@ public final class RaftMetrics implements Metrics {
                             registry,
                             "etcd_server_leader_changes_seen",
                             "Number of leader changes that this member has seen."));
-            counters.put(
-                    Metric.PROPOSALS_REFUSED,
-                    counter(
-                            registry,
-                            "etcd_server_proposals_failed",
-                            "Number of writes that Raft rejected on this member because too many were in flight."));
+            slowApplies = counter(
+                    registry, "etcd_server_slow_apply", "Number of batches of writes that took over 100 ms to apply.");
+            new Exports(registry)
+                    .gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the Raft log (WAL).", logBytes::sum);
+            alias(
+                    registry,
+                    Metric.LOG_WRITE_TIME,
+                    "etcd_disk_wal_write_duration_seconds",
+                    "Time to write a batch of entries to the Raft log (WAL), in seconds.");
+            alias(
+                    registry,
+                    Metric.SNAPSHOT_TAKE_TIME,
+                    "etcd_debugging_snap_save_total_duration_seconds",
+                    "Time to take a snapshot for another member, in seconds.");
+            alias(
+                    registry,
+                    Metric.SNAPSHOT_INSTALL_TIME,
+                    "etcd_snap_db_save_total_duration_seconds",
+                    "Time to fetch and install a snapshot, in seconds.");
             for (Metric metric : Metric.values()) {
                 if (metric.kind() == Metric.Kind.COUNTER) {
                     counters.computeIfAbsent(metric, any -> counter(registry, nameOf(metric), metric.help()));
@@ -155,6 +176,13 @@ public final class RaftMetrics implements Metrics {
                     distributions.computeIfAbsent(metric, any -> distribution(registry, metric));
                 }
             }
+        }
+
+        /** Exports a distribution that has a name of its own under etcd's name, too. */
+        private void alias(PrometheusRegistry registry, Metric metric, String name, String help) {
+            DurationCounts durations = DurationCounts.doubling(0.001, 14);
+            aliases.put(metric, durations);
+            new Exports(registry).histograms(name, help, series -> series.accept(Labels.EMPTY, List.of(durations)));
         }
 
         private static DistributionDataPoint distribution(PrometheusRegistry registry, Metric metric) {
@@ -182,6 +210,9 @@ public final class RaftMetrics implements Metrics {
 
         @Override
         public void add(Metric counter, long amount) {
+            if (counter == Metric.LOG_BYTES) {
+                logBytes.add(amount);
+            }
             CounterDataPoint dataPoint = counters.get(counter);
             if (dataPoint != null) {
                 dataPoint.inc(amount);
@@ -190,6 +221,13 @@ public final class RaftMetrics implements Metrics {
 
         @Override
         public void record(Metric distribution, long value) {
+            if (distribution == Metric.APPLY_TIME && value > SLOW_APPLY_NANOS) {
+                slowApplies.inc();
+            }
+            DurationCounts alias = aliases.get(distribution);
+            if (alias != null) {
+                alias.record(value);
+            }
             DistributionDataPoint dataPoint = distributions.get(distribution);
             if (dataPoint != null) {
                 dataPoint.observe(distribution.unit() == Metric.Unit.NANOSECONDS ? value * NANOS : value);

@@ -23,6 +23,20 @@ public final class RejectionMetrics {
             Refusals refusals,
             LongSupplier queueFullRejections,
             LongSupplier stalledConnectionsClosed) {
+        Exports exports = new Exports(registry);
+        exports.counter(
+                "etcd_server_proposals_failed",
+                "Number of writes proposed on this member that failed: no leader, leader change, timeout,"
+                        + " cancellation or overload.",
+                refusals::failedProposals);
+        exports.counter(
+                "etcd_server_read_indexes_failed",
+                "Number of linearizable reads that the leader did not confirm, not counting timeouts.",
+                refusals::failedBarriers);
+        exports.counter(
+                "etcd_server_slow_read_indexes",
+                "Number of linearizable reads that timed out while they waited for the leader's confirmation.",
+                refusals::timedOutBarriers);
         CounterWithCallback.builder()
                 .name("fairlead_refused_requests")
                 .help("Number of rejected or dropped requests, by reason: no_room (request queue full),"

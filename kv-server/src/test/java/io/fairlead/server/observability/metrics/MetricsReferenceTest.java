@@ -1,29 +1,45 @@
 package io.fairlead.server.observability.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Generates the metrics reference from a member's {@code /metrics}, and checks that the manual contains the same page.
  *
- * <p>A member exports every metric from its start, with the value 0 if nothing has happened, so the page does not
- * depend on timing.
+ * <p>A member exports every metric from its start, except those of the health checks and of the v2 API, which need a
+ * request. So the page does not depend on timing. The same cluster shows that the values under etcd's names are real.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MetricsReferenceTest {
+    private static final List<TestMember> MEMBERS = new ArrayList<>();
     private static final Path PAGE = Path.of("../docs/reference/metrics.md");
     private static final Path EXPECTED = Path.of("target/metrics.md");
     private static final Pattern DESCRIPTION = Pattern.compile("# HELP (\\S+) (.*)\n# TYPE \\1 (\\w+)\n([^#]*)");
@@ -39,10 +55,45 @@ class MetricsReferenceTest {
 
             - A histogram is exported as the series `NAME_bucket`, `NAME_count` and `NAME_sum`.
             - `fairlead_backup_age_seconds` exists only on members with `--backup-dir`.
+            - `etcd_http_*` exists only with `--enable-v2`. These and `etcd_server_healthcheck*` appear with the \
+            first request. Metrics about other members appear when the cluster has any.
+            - `etcd_server_proposals_committed_total` and `etcd_server_proposals_applied_total` are gauges in etcd. \
+            Queries return the same for both types.
             - `fairlead_registry_held_instances` is meaningful only on the leader.
             - The standard `jvm_*` and `process_*` metrics of the Prometheus Java client are also exported. They \
             cover memory, garbage collection, threads, CPU time and file descriptors, and depend on the JVM and the \
             operating system.
+            """;
+
+    private static final String WITHOUT_COUNTERPART = """
+
+            ## etcd's metrics without a counterpart
+
+            etcd's dashboard and alert rules use none of these.
+
+            | Name | Reason |
+            |---|---|
+            | `go_*`, `etcd_server_go_version`, `promhttp_*` | They describe the Go runtime and its libraries. Use \
+            `jvm_*`. |
+            | `etcd_mvcc_db_open_read_transactions`, `etcd_debugging_disk_backend_commit_*`, \
+            `etcd_debugging_mvcc_db_compaction_*`, `etcd_debugging_mvcc_index_compaction_*` | They describe bbolt and \
+            etcd's key index. The store is RocksDB. |
+            | `etcd_snap_fsync_duration_seconds`, `etcd_snap_db_fsync_duration_seconds`, \
+            `etcd_debugging_snap_save_marshalling_duration_seconds` | There are no `.snap` files. A snapshot is a \
+            RocksDB checkpoint. |
+            | `etcd_network_snapshot_send_*`, `etcd_network_snapshot_receive_failures`, \
+            `etcd_network_snapshot_receive_inflights_total`, `etcd_network_server_stream_failures_total` | A member \
+            fetches a snapshot in chunks and resumes after a failure, and a failed stream is counted in \
+            `grpc_server_handled_total`. See also `etcd_server_snapshot_apply_in_progress_total`. |
+            | `etcd_server_apply_duration_seconds` | Writes are applied in batches. Use \
+            `etcd_disk_backend_commit_duration_seconds`. |
+            | `etcd_server_heartbeat_send_failures_total` | It counts heartbeats that a slow disk delayed. Here \
+            heartbeats do not wait for the disk. Use `fairlead_raft_disk_delay_seconds`. |
+            | `etcd_server_learner_promote_failures`, `etcd_server_request_duration_seconds` | Use \
+            `grpc_server_handled_total` and `grpc_server_handling_seconds`. |
+            | `etcd_server_feature_enabled`, `etcd_grpc_proxy_*`, `etcd_debugging_store_*` | There are no feature \
+            gates, no gRPC proxy and no separate v2 store. |
+            | Other `etcd_debugging_*` metrics | etcd does not declare them stable. |
             """;
 
     private enum Section {
@@ -64,13 +115,107 @@ class MetricsReferenceTest {
         }
     }
 
-    @Test
-    void metrics_page_lists_every_exported_metric(@TempDir Path backups) throws IOException {
-        String expected;
-        try (TestMember member = new TestMember("--backup-dir=" + backups)) {
-            expected = page(
-                    rows(new HttpTester(member.port()).send("GET", "/metrics").body()));
+    @BeforeAll
+    static void startCluster(@TempDir Path backups) throws IOException {
+        List<String> peers = Stream.generate(() -> "http://127.0.0.1:" + FreePort.next())
+                .limit(3)
+                .toList();
+        for (int i = 0; i < peers.size(); i++) {
+            MEMBERS.add(new TestMember(
+                    "--name=m" + i,
+                    "--listen-peer-urls=" + peers.get(i),
+                    "--initial-advertise-peer-urls=" + peers.get(i),
+                    "--initial-cluster=m0=%s,m1=%s,m2=%s".formatted(peers.toArray()),
+                    "--enable-v2",
+                    "--backup-dir=" + backups.resolve("m" + i)));
         }
+        await().until(() ->
+                MEMBERS.stream().allMatch(member -> member.replica().standing().hasLeader()));
+    }
+
+    @AfterAll
+    static void stopCluster() throws IOException {
+        for (TestMember member : MEMBERS) {
+            member.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void store_metrics_count_operations_on_every_member() {
+        TestMember member = MEMBERS.get(0);
+        member.put("a", 0);
+        member.put("a", 0);
+        member.put("b", 0);
+        member.kv()
+                .deleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(TestMember.utf8("b"))
+                        .build());
+
+        for (TestMember each : MEMBERS) {
+            each.getPrefix("a");
+            assertThat(scrape(each))
+                    .contains(
+                            "\netcd_mvcc_put_total 3.0\n",
+                            "\netcd_mvcc_delete_total 1.0\n",
+                            "\netcd_debugging_mvcc_keys_total 1.0\n",
+                            "\netcd_server_is_learner 0.0\n",
+                            "\netcd_cluster_version{cluster_version=\"3.6\"} 1.0\n",
+                            "\netcd_server_range_duration_seconds_count{success=\"true\"} 1\n");
+        }
+        assertThat(member.metric("grpc_server_handling_seconds_count{grpc_method=\"Put\","
+                        + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"}"))
+                .isEqualTo(3);
+    }
+
+    @Test
+    @Order(3)
+    void peer_metrics_show_a_stopped_member_and_writes_without_a_quorum_count_as_failed() throws IOException {
+        TestMember leader = await().until(
+                        () -> MEMBERS.stream()
+                                .filter(member -> member.replica().leaderTerm() != 0)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        List<TestMember> followers =
+                MEMBERS.stream().filter(member -> member != leader).toList();
+        String to = "{To=\"" + idOf(followers.get(0)) + "\"}";
+        String link = "{Local=\"" + idOf(leader) + "\",Remote=\"" + idOf(followers.get(0)) + "\"}";
+        await().until(() -> leader.metric("etcd_network_peer_round_trip_time_seconds_count" + to) > 0);
+        assertThat(leader.metric("etcd_network_peer_sent_bytes_total" + to)).isPositive();
+        assertThat(leader.metric("etcd_network_peer_received_bytes_total" + to.replace("To", "From")))
+                .isPositive();
+        assertThat(leader.metric("etcd_network_active_peers" + link)).isOne();
+        double dropped = leader.metric("etcd_network_peer_sent_failures_total" + to);
+        double failed = leader.metric("etcd_server_proposals_failed_total");
+
+        for (TestMember follower : followers) {
+            MEMBERS.remove(follower);
+            follower.close();
+        }
+
+        assertThatThrownBy(() -> leader.put("c", 0)).isInstanceOf(StatusRuntimeException.class);
+        assertThat(leader.metric("etcd_server_proposals_failed_total")).isGreaterThan(failed);
+        assertThat(leader.metric("etcd_network_active_peers" + link)).isZero();
+        assertThat(leader.metric("etcd_network_disconnected_peers_total" + link))
+                .isPositive();
+        assertThat(leader.metric("etcd_network_peer_sent_failures_total" + to)).isGreaterThan(dropped);
+    }
+
+    private static String idOf(TestMember member) {
+        return Long.toHexString(member.replica().memberId());
+    }
+
+    private static String scrape(TestMember member) {
+        return new HttpTester(member.port()).send("GET", "/metrics").body();
+    }
+
+    @Test
+    @Order(2)
+    void metrics_page_lists_every_exported_metric() throws IOException {
+        HttpTester http = new HttpTester(MEMBERS.get(0).port());
+        List.of("/readyz", "/v2/keys/", "/v2/keys/missing").forEach(path -> http.send("GET", path));
+        String expected = page(rows(scrape(MEMBERS.get(0))));
         Files.writeString(EXPECTED, expected);
 
         assertThat(PAGE)
@@ -114,6 +259,6 @@ class MetricsReferenceTest {
                 }
             });
         }
-        return page.toString();
+        return page.append(WITHOUT_COUNTERPART).toString();
     }
 }
