@@ -51,6 +51,9 @@ class AllRoutesTest {
             "/liveness", // probes have no password
             "/readiness", // nor have these
             "/ns/operator/metrics", // whether this member is up, which clients of Nacos ask before they sign in
+            "/actuator/health",
+            "/v1/cs/health",
+            "/admin/core/state",
             "/console/server/state", // which Nacos it stands in for
             "/asg/{name}/status", // says that there are no scaling groups
             "/peerreplication/batch"); // each of its parts has an answer of its own

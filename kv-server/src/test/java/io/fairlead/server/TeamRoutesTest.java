@@ -55,7 +55,8 @@ class TeamRoutesTest {
     /** Routes for operators, which no grant of a team allows. */
     private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
             + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake"
-            + "|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/(console/namespaces?|namespaces/.*)";
+            + "|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
+            + "|.*/v[13]/auth/(user|role|permission).*";
 
     /** Logins and the console's files name no object. Streams do not end; the tests of each protocol cover them. */
     private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events";
@@ -152,6 +153,8 @@ class TeamRoutesTest {
                 "/eureka/apps",
                 "/nacos/v1/ns/service/list?pageNo=1&pageSize=10",
                 "/nacos/v1/cs/configs?search=blur&dataId=&group=&pageNo=1&pageSize=10",
+                "/nacos/v3/admin/cs/config/list",
+                "/nacos/v3/console/cs/history/configs?namespaceId=public",
                 "/v1/catalog/services",
                 "/v1/kv/?keys",
                 "/v2/keys/",
@@ -241,7 +244,7 @@ class TeamRoutesTest {
                 ? ""
                 : "?from=1&to=1&value=UP&percent=5&enable=true&serviceName=NAME&ip=10.0.0.1&port=1&healthy=true"
                         + "&dataId=NAME&group=DEFAULT_GROUP&content=x&namespaceId=public&pageNo=1&pageSize=10"
-                        + "&Listening-Configs=NAME%02DEFAULT_GROUP%02%01";
+                        + "&Listening-Configs=NAME%02DEFAULT_GROUP%02%01&groupName=DEFAULT_GROUP&nid=1&namespaceName=x";
         query = QUERIES.getOrDefault(name, query);
         String body = route.method().equals("GET") || QUERIES.containsKey(name)
                 ? ""

@@ -14,10 +14,10 @@ import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The configuration listeners on this member. All listeners of a document share one store watch, so each
@@ -33,6 +33,17 @@ final class ConfigListenerRegistry {
 
     /** The readable documents, those of them that differ from the client's copies at a revision, and the others. */
     record Comparison(List<DataId> readable, List<DataId> changed, List<DataId> denied, long revision) {}
+
+    /** A listener, with the digest of the content that its client has. */
+    record Listening(DocumentId document, String address, String md5) {
+        private static final int MD5_LENGTH = 32;
+
+        /** Keeps no more of the client's text than a digest has. */
+        static Listening of(DataId document, String address, Map<DataId, String> digests) {
+            String md5 = digests.getOrDefault(document, "");
+            return new Listening(document.id(), address, md5.substring(0, Math.min(md5.length(), MD5_LENGTH)));
+        }
+    }
 
     ConfigListenerRegistry(ConfigCenter center, NacosAccess access) {
         this.center = center;
@@ -85,10 +96,11 @@ final class ConfigListenerRegistry {
     }
 
     /** Runs a listener whenever a document may have changed after a revision. Returns an action that removes it. */
-    Runnable add(DocumentId id, long after, Runnable listener) {
+    Runnable add(Listening client, long after, Runnable listener) {
+        DocumentId id = client.document;
         SharedWatch watch = requireNonNull(watches.compute(id, (same, before) -> {
             SharedWatch joined = before == null ? new SharedWatch(id, after) : before;
-            joined.listeners.add(listener);
+            joined.listeners.put(listener, client);
             return joined;
         }));
         if (watch.notifiedRevision > after) {
@@ -104,8 +116,17 @@ final class ConfigListenerRegistry {
         });
     }
 
+    Stream<Listening> listenersOf(DocumentId id) {
+        return Stream.ofNullable(watches.get(id)).flatMap(watch -> watch.listeners.values().stream());
+    }
+
+    /** Slow if there are many listeners. */
+    Stream<Listening> listenersAt(String address) {
+        return watches.keySet().stream().flatMap(this::listenersOf).filter(one -> one.address.equals(address));
+    }
+
     private final class SharedWatch implements ConfigListener {
-        private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+        private final Map<Runnable, Listening> listeners = new ConcurrentHashMap<>();
         private final DocumentId id;
         private final WatchStream stream;
         private volatile long notifiedRevision;
@@ -118,7 +139,7 @@ final class ConfigListenerRegistry {
 
         private void notifyListeners(long revision) {
             notifiedRevision = revision;
-            listeners.forEach(Runnable::run);
+            listeners.keySet().forEach(Runnable::run);
         }
 
         @Override

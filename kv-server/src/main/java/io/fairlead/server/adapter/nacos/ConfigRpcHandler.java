@@ -100,7 +100,8 @@ record ConfigRpcHandler(Replica replica, NacosConfigService documents, ConfigLis
         }
         return listeners.compare(request.reader(), digests).thenApply(comparison -> {
             try {
-                subscribe(connection, owner, comparison);
+                subscribe(
+                        connection, owner, comparison, request.reader().client().address(), digests);
             } catch (ReplicaException | LimitExceededException e) {
                 // A client repeats refused listeners in every request, which must not hide the changes of the others.
                 if (subjects(owner, comparison.changed(), false).stream().noneMatch(connection::isSubscribed)) {
@@ -117,14 +118,21 @@ record ConfigRpcHandler(Replica replica, NacosConfigService documents, ConfigLis
     }
 
     private void subscribe(
-            NacosConnection connection, ClientOwner owner, ConfigListenerRegistry.Comparison comparison) {
+            NacosConnection connection,
+            ClientOwner owner,
+            ConfigListenerRegistry.Comparison comparison,
+            String address,
+            Map<DataId, String> digests) {
         subjects(owner, comparison.denied(), false).forEach(connection::unsubscribe);
         subjects(owner, comparison.readable(), true).forEach(connection::unsubscribe);
         connection.subscribeAll(
                 subjects(owner, comparison.readable(), false),
                 Subject::bytes,
                 one -> owner.countWatch(one.document.range()),
-                one -> listeners.add(one.document.id(), comparison.revision(), () -> pushChange(connection, one)));
+                one -> listeners.add(
+                        ConfigListenerRegistry.Listening.of(one.document, address, digests),
+                        comparison.revision(),
+                        () -> pushChange(connection, one)));
         // The client believes that it listens. A notification makes it ask again when it has the permission.
         List<Subject> denied = subjects(owner, comparison.denied(), true);
         connection.subscribeAll(denied, Subject::bytes, one -> () -> {}, one -> () -> {});

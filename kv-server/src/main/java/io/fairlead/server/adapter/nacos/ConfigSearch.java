@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.nacos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.BodySource;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebResponse;
@@ -15,6 +16,7 @@ import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScanner;
 import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.DocumentSnapshot;
+import io.fairlead.server.service.configcenter.DocumentSummary;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import io.fairlead.server.service.environment.TextSearch;
 import java.util.List;
@@ -22,17 +24,57 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
-/** Searches the readable documents of a namespace by name, details and content. A page includes content, so it is streamed. */
+/** Searches the readable documents of a namespace by name, details and content. A page with content is streamed. */
 record ConfigSearch(Replica replica, ConfigCenter center) {
+    private record Found<T>(ObjectNode head, List<T> page) {}
+
     CompletionStage<WebResponse> search(NacosHttpRequest request) {
-        Predicate<String> name = wildcard(request.param("dataId"));
-        Predicate<String> group = wildcard(request.param("group"));
+        Caller owner = replica.ownerOf(request.caller());
+        return find(request, DocumentSnapshot::id, DocumentId::heapBytes).thenCompose(found -> {
+            reserve(
+                    request,
+                    found.page.stream().mapToLong(DocumentId::heapBytes).sum());
+            return new Page(
+                            center,
+                            found.head.toString(),
+                            found.page,
+                            id -> replica.rights(owner)
+                                    .mayRead(DocumentScope.of(id).range()))
+                    .toBody()
+                    .thenApply(body -> WebResponse.of(200, NacosHttpApi.JSON, body));
+        });
+    }
+
+    /** The search of version 3, whose results have no content. */
+    CompletionStage<ObjectNode> list(NacosHttpRequest request) {
+        return find(request, DocumentSummary::of, DocumentSummary::heapBytes)
+                .thenApply(found -> found.head.putPOJO("pageItems", toSummaries(request, found.page)));
+    }
+
+    static Object toSummaries(NacosHttpRequest request, List<DocumentSummary> documents) {
+        reserve(
+                request,
+                documents.stream().mapToLong(DocumentSummary::heapBytes).sum());
+        return JsonRenderer.lazy(documents, one -> ConfigJson.of(request).summary(one.id(), one.version()));
+    }
+
+    private static void reserve(NacosHttpRequest request, long keptBytes) {
+        if (keptBytes > MemoryBudget.SMALL_BYTES) {
+            request.caller().reserveForWait(keptBytes);
+        }
+    }
+
+    private <T> CompletionStage<Found<T>> find(
+            NacosHttpRequest request, Function<DocumentSnapshot, T> view, ToLongFunction<T> heapBytes) {
+        Predicate<String> name = matcher(request, request.param("dataId"));
+        Predicate<String> group = matcher(request, request.param("group", "groupName"));
         Predicate<DocumentVersion> filter = filter(request);
         long skipped = (request.pageNumber() - 1) * request.pageSize();
         long end = skipped + request.pageSize();
-        Caller owner = replica.ownerOf(request.caller());
         AtomicInteger found = new AtomicInteger();
         // All matches are counted, but only those of the page are kept.
         return new DocumentScanner(replica)
@@ -40,37 +82,29 @@ record ConfigSearch(Replica replica, ConfigCenter center) {
                         request.caller(),
                         List.of(DocumentScope.of(request.namespace())),
                         id -> name.test(id.name()) && group.test(id.group()),
-                        one -> Optional.of(one.id())
-                                .filter(id -> filter.test(one.requireDocument().current())
+                        document -> Optional.of(document)
+                                .filter(one -> filter.test(one.requireDocument().current())
                                         && found.incrementAndGet() > skipped
-                                        && found.get() <= end),
-                        DocumentId::heapBytes)
-                .thenCompose(page -> {
-                    long keptBytes =
-                            page.stream().mapToLong(DocumentId::heapBytes).sum();
-                    if (keptBytes > MemoryBudget.SMALL_BYTES) {
-                        request.caller().reserveForWait(keptBytes);
-                    }
-                    String head =
-                            NacosConfigRoutes.pageHead(request, found.get()).toString();
-                    return new Page(
-                                    center,
-                                    head,
-                                    page,
-                                    id -> replica.rights(owner)
-                                            .mayRead(DocumentScope.of(id).range()))
-                            .toBody()
-                            .thenApply(body -> WebResponse.of(200, NacosHttpApi.JSON, body));
-                });
+                                        && found.get() <= end)
+                                .map(view),
+                        heapBytes)
+                .thenApply(page -> new Found<>(request.pageHead(found.get()), page));
+    }
+
+    /** With {@code search=accurate}, an asterisk is an ordinary character. An empty pattern matches every name. */
+    static Predicate<String> matcher(NacosHttpRequest request, String pattern) {
+        return request.param("search").equalsIgnoreCase("accurate")
+                ? name -> pattern.isEmpty() || name.equals(pattern)
+                : wildcard(pattern);
     }
 
     /** As in Nacos, one of the tags and one of the types is enough, and the pattern must match the whole content. */
     private static Predicate<DocumentVersion> filter(NacosHttpRequest request) {
         String application = request.param("appName");
-        Set<String> tags = Set.copyOf(DocumentDetails.splitTags(request.param("config_tags")));
-        Set<String> types = Set.copyOf(DocumentDetails.splitTags(request.param("types")));
-        TextSearch.checkLength(request.param("config_detail"));
-        Predicate<String> content = wildcard(request.param("config_detail"));
+        Set<String> tags = Set.copyOf(DocumentDetails.splitTags(request.param("config_tags", "configTags")));
+        Set<String> types = Set.copyOf(DocumentDetails.splitTags(request.param("types", "type")));
+        TextSearch.checkLength(request.param("config_detail", "configDetail"));
+        Predicate<String> content = wildcard(request.param("config_detail", "configDetail"));
         return version ->
                 (application.isEmpty() || application.equals(version.details().get(DocumentDetails.APPLICATION)))
                         && (tags.isEmpty() || version.details().tags().stream().anyMatch(tags::contains))
@@ -140,8 +174,8 @@ record ConfigSearch(Replica replica, ConfigCenter center) {
             position++;
             if (one.isPublished() && isReadable.test(one.id())) {
                 text.append(hasItems ? "," : "")
-                        .append(NacosConfigRoutes.toDocumentJson(
-                                one.id(), one.requireDocument().current()));
+                        .append(new ConfigJson(false)
+                                .document(one.id(), one.requireDocument().current()));
                 hasItems = true;
             }
         }

@@ -55,7 +55,7 @@ record LongPollHandler(Replica replica, ConfigListenerRegistry listeners) {
                 .readUntil(
                         () -> listeners.compare(reader, digests),
                         comparison -> !comparison.changed().isEmpty(),
-                        comparison -> changesAfter(reader.caller(), comparison.readable(), comparison.revision()))
+                        comparison -> changesAfter(reader, digests, comparison.readable(), comparison.revision()))
                 .thenApply(ConfigListenerRegistry.Comparison::changed)
                 .thenApply(changed -> {
                     if (timeout >= 0) {
@@ -113,18 +113,22 @@ record LongPollHandler(Replica replica, ConfigListenerRegistry listeners) {
                 UTF_8);
     }
 
-    private LongPoll.ChangeSource<DataId> changesAfter(Caller caller, List<DataId> documents, long revision) {
+    private LongPoll.ChangeSource<DataId> changesAfter(
+            NacosConfigClient reader, Map<DataId, String> digests, List<DataId> documents, long revision) {
+        Caller caller = reader.caller();
+        String address = reader.client().address();
         return waiter -> {
             List<Runnable> removals = new ArrayList<>();
             try {
                 for (DataId document : documents) {
                     removals.add(replica.countWatch(caller, document.range()));
-                    removals.add(listeners.add(document.id(), revision, () -> {
-                        // Even a refusal would reveal when the document changed.
-                        if (replica.rights(caller).mayRead(document.range())) {
-                            waiter.wake(document);
-                        }
-                    }));
+                    removals.add(listeners.add(
+                            ConfigListenerRegistry.Listening.of(document, address, digests), revision, () -> {
+                                // Even a refusal would reveal when the document changed.
+                                if (replica.rights(caller).mayRead(document.range())) {
+                                    waiter.wake(document);
+                                }
+                            }));
                 }
             } catch (RuntimeException e) {
                 waiter.fail(e);

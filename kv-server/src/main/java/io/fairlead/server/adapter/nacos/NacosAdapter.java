@@ -1,11 +1,14 @@
 package io.fairlead.server.adapter.nacos;
 
+import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
+import io.fairlead.server.service.access.Grants;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.configcenter.DocumentScanner;
 import io.fairlead.server.service.environment.DocumentTransfer;
@@ -52,7 +55,7 @@ public final class NacosAdapter {
     public void addTo(Rpcs rpcs, WebRoutes routes, Authenticator authenticator, Duration tokenTtl) {
         BasicAuthenticator passwords = new BasicAuthenticator(authenticator);
         grpcService.addTo(rpcs, passwords);
-        NacosHttpApi api = new NacosHttpApi(routes, passwords, access, false);
+        NacosHttpApi api = new NacosHttpApi(routes, passwords, access, Need.USER);
         api.claimPaths();
         ConfigCenter center = documents.center();
         NacosTransferRoutes transfers = new NacosTransferRoutes(
@@ -64,9 +67,23 @@ public final class NacosAdapter {
         new ClusterHealthCheckers(catalog).addTo(api);
         new NacosServiceRoutes(catalog, subscribers).addTo(api);
         new NacosConfigRoutes(replica, documents, transfers).addTo(api);
+        new NacosHistoryRoutes(center, new DocumentScanner(replica)).addTo(api);
         new LongPollHandler(replica, listeners).addTo(api);
         new NacosServerRoutes(replica, tokenTtl).addTo(api);
         new NacosNamespaceRoutes(replica, catalog.registry(), new NamespaceStore(replica, center)).addTo(api);
+    }
+
+    /** Adds the routes for the members, their listeners and the users. */
+    void addClusterRoutes(AdapterContext context, int nacosPort) {
+        NacosHttpApi api =
+                new NacosHttpApi(context.routes(), new BasicAuthenticator(context.authenticator()), access, Need.USER);
+        MemberQueries members = new MemberQueries(context.peers());
+        new NacosClusterRoutes(replica, members, nacosPort).addTo(api, context.peerHandler());
+        new NacosListenerRoutes(access, listeners, members).addTo(api, context.peerHandler());
+        new NacosUserRoutes(replica, context.authenticator()).addTo(api);
+        new NacosPermissionRoutes(
+                        new Grants(replica, context.config().clients().consul().keyPrefix()))
+                .addTo(api);
     }
 
     /** From now on, keeps the instances of closed connections, because their clients move to another member. */

@@ -2,19 +2,22 @@ package io.fairlead.server.adapter.nacos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.HttpBody;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Replica;
-import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -32,13 +35,52 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, NacosTra
                 .addResultRoutes(
                         "GET", request -> readOrThrow(request).thenApply(DocumentVersion::content), "/v2/cs/config")
                 .add("GET", "/v3/client/cs/config", this::getWrapped)
-                .addResultRoutes(
+                .addRestResultRoutes(
                         "GET",
-                        request -> request.param("nid").isEmpty() ? history(request) : version(request),
-                        "/v1/cs/history",
-                        "/v2/cs/history",
-                        "/v2/cs/history/list")
-                .addResultRoutes("GET", this::previous, "/v1/cs/history/previous", "/v2/cs/history/previous");
+                        request -> detail(request)
+                                .thenApply(found -> orMissing(request, found.map(json -> json.without("content")), "")),
+                        configs + "/catalog");
+        String admin = "/v3/admin/cs/config";
+        String console = "/v3/console/cs/config";
+        ConfigSearch search = new ConfigSearch(replica, documents.center());
+        for (String base : List.of(admin, console)) {
+            api.addResultRoutes(
+                            "GET",
+                            request -> detail(request)
+                                    .thenApply(found -> orMissing(
+                                            request, found, "Config not exist, please publish Config first.")),
+                            base)
+                    .addResultRoutes("POST", this::publishChecked, base)
+                    .addResultRoutes("DELETE", this::removeOne, base)
+                    .addResultRoutes("GET", search::list, base + "/list")
+                    .addResultRoutes(
+                            "GET",
+                            request -> beta(request)
+                                    .thenApply(found -> orMissing(request, found, "Config is not in beta.")),
+                            base + "/beta")
+                    .addResultRoutes("DELETE", this::stopBeta, base + "/beta")
+                    .add(
+                            "POST",
+                            base + "/import",
+                            request -> transfers.importUpload(request).thenApply(NacosHttpApi::jsonResponse))
+                    .add(
+                            "POST",
+                            base + "/clone",
+                            request -> transfers.copy(request).thenApply(NacosHttpApi::jsonResponse));
+        }
+        api.addResultRoutes("GET", search::list, console + "/searchDetail")
+                .addResultRoutes("DELETE", transfers::removeByIds, admin + "/batch", console + "/batchDelete")
+                .add("GET", admin + "/export", transfers::export)
+                .add("GET", console + "/export2", transfers::export)
+                .addResultRoutes(
+                        "PUT",
+                        request -> documents
+                                .describe(
+                                        request.caller(),
+                                        request.documentId(),
+                                        NacosConfigService.details(request.form()::get))
+                                .thenApply(any -> true),
+                        admin + "/metadata");
     }
 
     private CompletionStage<Optional<DocumentVersion>> read(NacosHttpRequest request) {
@@ -70,18 +112,13 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, NacosTra
             return search(request);
         }
         if (request.booleanParam("beta")) {
-            return documents
-                    .readGray(request.caller(), request.documentId())
-                    .thenApply(gray -> NacosHttpApi.jsonResponse(NacosHttpApi.envelope(
-                            200,
-                            "query beta ok",
-                            gray.filter(NacosConfigRoutes::isBeta)
-                                    .map(version -> toJson(request.documentId(), version))
-                                    .orElse(null))));
+            return beta(request)
+                    .thenApply(found ->
+                            NacosHttpApi.jsonResponse(NacosHttpApi.envelope(200, "query beta ok", found.orElse(null))));
         }
         return readOrThrow(request)
                 .thenApply(version -> request.param("show").equals("all")
-                        ? NacosHttpApi.jsonResponse(toDocumentJson(request.documentId(), version))
+                        ? NacosHttpApi.jsonResponse(ConfigJson.of(request).document(request.documentId(), version))
                         : contentResponse(request.reader(), version));
     }
 
@@ -116,6 +153,9 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, NacosTra
 
     private CompletionStage<Boolean> publish(NacosHttpRequest request) {
         NacosConfigService.rejectUnsupported(request::param);
+        if (request.version() > 1 && request.form().find("content").isEmpty()) {
+            throw request.missing("content");
+        }
         // Clients send this header only for a beta release, whereas some always send the parameters.
         if (request.headers().get("betaIps") != null
                 && request.longHeader("betaIps").isBlank()) {
@@ -135,98 +175,71 @@ record NacosConfigRoutes(Replica replica, NacosConfigService documents, NacosTra
 
     private CompletionStage<?> remove(NacosHttpRequest request) {
         if (request.param("delType").equals("ids")) {
-            return transfers.removeByIds(request);
+            return transfers.removeByIds(request).thenApply(any -> NacosHttpApi.envelope(200, "", true));
         }
         if (request.booleanParam("beta")) {
-            return documents
-                    .withdrawGray(request.caller(), request.documentId(), NacosConfigRoutes::isBeta)
-                    .thenApply(any -> NacosHttpApi.envelope(200, "stop beta ok", true));
+            return stopBeta(request).thenApply(any -> NacosHttpApi.envelope(200, "stop beta ok", true));
         }
+        return removeOne(request);
+    }
+
+    private CompletionStage<Boolean> removeOne(NacosHttpRequest request) {
         return documents
                 .remove(request.caller(), request.documentId(), request.param("tag"))
                 .thenApply(any -> true);
     }
 
-    private CompletionStage<ObjectNode> history(NacosHttpRequest request) {
+    private CompletionStage<Boolean> stopBeta(NacosHttpRequest request) {
         return documents
-                .center()
-                .history(request.caller(), request.documentId())
-                .thenApply(all -> pageHead(request, all.size())
-                        .putPOJO(
-                                "pageItems",
-                                JsonRenderer.lazy(
-                                        request.page(all), version -> toJson(request.documentId(), version))));
+                .withdrawGray(request.caller(), request.documentId(), NacosConfigRoutes::isBeta)
+                .thenApply(any -> true);
     }
 
-    private CompletionStage<ObjectNode> version(NacosHttpRequest request) {
-        return version(request, request.form().number("nid", 0, 1, Long.MAX_VALUE));
-    }
-
-    private CompletionStage<ObjectNode> version(NacosHttpRequest request, long number) {
+    private CompletionStage<Optional<ObjectNode>> beta(NacosHttpRequest request) {
+        DocumentId id = request.documentId();
         return documents
-                .center()
-                .version(request.caller(), request.documentId(), number)
-                .thenApply(version -> toJson(request.documentId(), version));
+                .readGray(request.caller(), id)
+                .thenApply(gray -> gray.filter(NacosConfigRoutes::isBeta)
+                        .map(version -> ConfigJson.of(request).beta(id, version)));
     }
 
-    private CompletionStage<ObjectNode> previous(NacosHttpRequest request) {
-        return documents
-                .center()
-                .history(request.caller(), request.documentId())
-                .thenCompose(all -> version(
-                        request,
-                        all.stream()
-                                .filter(version -> version.action() == DocumentVersion.Action.PUBLISHED)
-                                .skip(1)
-                                .findFirst()
-                                .orElseThrow(
-                                        () -> new WebException(404, "the document has no earlier published version"))
-                                .number()));
+    /** The published document as its editors see it: never a gray release, and with its first author. */
+    private CompletionStage<Optional<ObjectNode>> detail(NacosHttpRequest request) {
+        DocumentId id = request.documentId();
+        return documents.center().read(request.caller(), id).thenCompose(found -> {
+            if (!found.isPublished()) {
+                return completedFuture(Optional.empty());
+            }
+            DocumentVersion current = found.requireDocument().current();
+            return documents
+                    .center()
+                    .history(request.caller(), id)
+                    .thenApply(all -> Optional.of(ConfigJson.withCreation(
+                            ConfigJson.of(request).document(id, current),
+                            all.stream()
+                                    .takeWhile(one -> one.action() != DocumentVersion.Action.DELETED)
+                                    .reduce(current, (newer, older) -> older))));
+        });
     }
 
-    static ObjectNode pageHead(NacosHttpRequest request, int count) {
-        return NacosHttpApi.object()
-                .put("totalCount", count)
-                .put("pageNumber", request.pageNumber())
-                .put("pagesAvailable", (count + request.pageSize() - 1) / request.pageSize());
+    /** The admin API reports a missing document as an error, and the console API as null. */
+    private static JsonNode orMissing(NacosHttpRequest request, Optional<ObjectNode> found, String message) {
+        if (found.isEmpty() && request.path().startsWith("/v3/admin/")) {
+            throw NacosError.NOT_FOUND.failure(message);
+        }
+        return found.isPresent() ? found.get() : NullNode.getInstance();
     }
 
-    /** A published document. Unlike an entry of the history, it is identified by its own number. */
-    static ObjectNode toDocumentJson(DocumentId id, DocumentVersion version) {
-        DocumentDetails details = version.details();
-        return toJson(id, version)
-                .put("id", Long.toString(NacosConfigIds.of(id)))
-                .put("desc", details.fields().get(DocumentDetails.DESCRIPTION))
-                .put("configTags", details.fields().get(DocumentDetails.TAGS))
-                .put("use", details.fields().get("use"))
-                .put("effect", details.fields().get("effect"))
-                .put("schema", details.fields().get("schema"))
-                .put("modifyTime", version.time());
+    private CompletionStage<Boolean> publishChecked(NacosHttpRequest request) {
+        DocumentId id = request.documentId();
+        checkName("dataId", id.name());
+        checkName("group", id.group());
+        return publish(request);
     }
 
-    private static ObjectNode toJson(DocumentId id, DocumentVersion version) {
-        String time = Instant.ofEpochMilli(version.time()).toString();
-        ObjectNode row = NacosHttpApi.object()
-                .put("id", Long.toString(version.number()))
-                .put("dataId", id.name())
-                .put("group", id.group())
-                .put("tenant", id.namespace())
-                .put("content", version.content())
-                .put("md5", version.md5())
-                .put("type", version.declaredType())
-                .put("appName", version.details().get(DocumentDetails.APPLICATION))
-                .put("srcUser", version.author().user())
-                .put("srcIp", version.author().address())
-                .put("opType", !version.hasContent() ? "D" : version.number() == 1 ? "I" : "U")
-                .put(
-                        "publishType",
-                        version.rule() != null || version.action() == DocumentVersion.Action.WITHDRAWN
-                                ? "gray"
-                                : "formal")
-                .put("createdTime", time)
-                .put("lastModifiedTime", time);
-        return version.rule() == null
-                ? row
-                : row.put("betaIps", String.join(",", version.rule().addresses()));
+    private static void checkName(String field, String name) {
+        if (!name.chars().allMatch(c -> Character.isLetterOrDigit(c) || "_-.:".indexOf(c) >= 0)) {
+            throw NacosError.PARAMETER_INVALID.failure("invalid " + field + " : " + name);
+        }
     }
 }

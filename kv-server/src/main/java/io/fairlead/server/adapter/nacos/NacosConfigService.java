@@ -87,6 +87,23 @@ record NacosConfigService(ConfigCenter center, UpdateQueues<DocumentId> queues) 
                 .thenCompose(draft -> update(id, () -> publishOnce(caller, id, publication, draft)));
     }
 
+    /** Changes the details of a published document and keeps its content. */
+    CompletionStage<ChangeResult> describe(Caller caller, DocumentId id, Map<String, String> details) {
+        return center.authorizeEdits(caller, List.of(id))
+                .thenCompose(allowed -> update(
+                        id,
+                        () -> center.read(caller, id).thenCompose(found -> {
+                            if (!found.isPublished()) {
+                                throw NacosError.NOT_FOUND.failure("Config not exist, please publish Config first.");
+                            }
+                            DocumentVersion current = found.requireDocument().current();
+                            return center.publish(
+                                    new EditRequest(caller, id, "", OptionalLong.of(current.number()))
+                                            .withDetails(details),
+                                    DocumentDraft.unchecked(current.type(), current.content()));
+                        })));
+    }
+
     /** Retries a change after a conflict: in Nacos the last write wins, unless it names the content it replaces. */
     private <T> CompletionStage<T> update(DocumentId id, Supplier<CompletionStage<T>> change) {
         return queues.run(

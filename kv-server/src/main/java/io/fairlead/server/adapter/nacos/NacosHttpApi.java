@@ -26,7 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Applies Nacos's HTTP conventions to routes: path prefixes, authentication, and result and error formats. */
-record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAccess access, boolean isOpen) {
+record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAccess access, Need need) {
     static final String ROOT = "/nacos";
     static final String JSON = WebResponse.JSON + ";charset=UTF-8";
 
@@ -71,7 +71,16 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
 
     /** Returns a view that adds routes which need no credentials. */
     NacosHttpApi forEverybody() {
-        return new NacosHttpApi(routes, authenticator, access, true);
+        return new NacosHttpApi(routes, authenticator, access, Need.NOTHING);
+    }
+
+    /** Returns a view that adds routes which only root may call. */
+    NacosHttpApi forRoot() {
+        return new NacosHttpApi(routes, authenticator, access, Need.ROOT);
+    }
+
+    private boolean isOpen() {
+        return need.equals(Need.NOTHING);
     }
 
     /** Makes all requests for Nacos' paths that have no route fail in Nacos' form. */
@@ -85,7 +94,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         boolean isV1 = path.startsWith("/v1/");
         RoutePolicy policy = RoutePolicy.DEFAULT.withErrors(failure -> errorResponse(failure, isV1));
         WebRoutes table = routes.with(
-                isOpen
+                isOpen()
                         ? policy.withAccess(RoutePolicy.Access.EVERYBODY)
                         : policy.withAccess(RoutePolicy.Access.USERS_WITH_FORM_CREDENTIALS)
                                 .withToken(NacosHttpApi::findToken));
@@ -136,6 +145,17 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
         return this;
     }
 
+    /** Like {@link #addResultRoutes}, for the routes of v1 that have an envelope, in which success has the code 200. */
+    NacosHttpApi addRestResultRoutes(
+            String method, Function<NacosHttpRequest, CompletionStage<?>> handler, String... paths) {
+        return addResultRoutes(
+                method,
+                call -> handler.apply(call)
+                        .thenApply(result ->
+                                call.version() == 1 ? envelope(200, "", result).putNull("message") : result),
+                paths);
+    }
+
     static ObjectNode object() {
         return Json.MAPPER.createObjectNode();
     }
@@ -156,15 +176,16 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
     }
 
     private CompletionStage<NacosHttpRequest> authenticate(NacosHttpRequest call) {
-        if (isOpen) {
+        if (isOpen()) {
             return completedFuture(call);
         }
         String token = requireNonNullElse(findToken(call.form(), call.headers()), "");
-        return (token.isEmpty()
+        // In the routes for users and roles, these parameters name the user that is changed.
+        return (token.isEmpty() && !call.path().contains("/auth/")
                         ? passwordOf(call).toToken(authenticator, access.replica(), call.caller())
                         : completedFuture(token))
                 .thenApply(effectiveToken -> call.withCaller(TokenCaller.of(call.caller(), effectiveToken)))
-                .thenCompose(known -> access.require(known.caller(), Need.USER).thenApply(any -> known));
+                .thenCompose(known -> access.require(known.caller(), need).thenApply(any -> known));
     }
 
     static NacosPassword passwordOf(NacosHttpRequest call) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A Nacos HTTP request. Parameters may be in the query string or a form body, for any method.
@@ -63,7 +64,7 @@ record NacosHttpRequest(String path, FormFields form, RequestFields headers, Cal
         return param(name);
     }
 
-    private RuntimeException missing(String name) {
+    RuntimeException missing(String name) {
         return NacosError.PARAMETER_MISSING.failure(
                 version() == 1
                         ? "Param '" + name + "' is required."
@@ -127,7 +128,10 @@ record NacosHttpRequest(String path, FormFields form, RequestFields headers, Cal
     }
 
     DocumentId documentId() {
-        return new DataId(namespace(), param("group", "groupName"), requiredParam("dataId")).id();
+        String group = version() == 3 && !path.startsWith("/v3/client/")
+                ? requiredParam("groupName")
+                : param("group", "groupName");
+        return new DataId(namespace(), group, requiredParam("dataId")).id();
     }
 
     NacosConfigClient reader() {
@@ -140,6 +144,19 @@ record NacosHttpRequest(String path, FormFields form, RequestFields headers, Cal
 
     long pageSize() {
         return form.number("pageSize", 100, 1, Integer.MAX_VALUE);
+    }
+
+    /** The fields of a page of {@code count} items in all, except {@code pageItems}. */
+    ObjectNode pageHead(int count) {
+        return NacosHttpApi.object()
+                .put("totalCount", count)
+                .put("pageNumber", pageNumber())
+                .put("pagesAvailable", (count + pageSize() - 1) / pageSize());
+    }
+
+    /** The requested page of a list, as Nacos' {@code Page}. */
+    <T> ObjectNode pageJson(Collection<T> all, Function<T, Object> view) {
+        return pageHead(all.size()).putPOJO("pageItems", JsonRenderer.lazy(page(all), view));
     }
 
     <T> List<T> page(Collection<T> all) {

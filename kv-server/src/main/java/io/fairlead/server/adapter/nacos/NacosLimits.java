@@ -36,6 +36,10 @@ final class NacosLimits {
             "Size of a UDP push before compression",
             1 << 20,
             "The push is not sent. The client sees the change at its next poll.");
+    static final Limit MEMBER_QUERIES = GROUP.number(
+            "nacos_concurrent_member_queries", "Number of concurrent requests for the nodes or the listeners", 16, "");
+    static final Limit LISTENER_LIST = GROUP.bytes(
+            "nacos_listener_list_bytes", "Size of the list of listeners that one member reports", 2 << 20, "");
 
     private NacosLimits() {}
 

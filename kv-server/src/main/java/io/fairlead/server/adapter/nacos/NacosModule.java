@@ -59,6 +59,7 @@ public final class NacosModule implements AdapterModule {
                 context.routes(),
                 context.authenticator(),
                 context.config().auth().tokenTtl());
+        adapter.addClusterRoutes(context, context.config().clients().nacos().port());
         context.host().beforeShutdown(adapter::prepareShutdown);
     }
 }

@@ -1,10 +1,10 @@
 package io.fairlead.server.adapter.nacos;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.auth.Rights;
-import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -20,88 +20,139 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Nacos HTTP routes for namespaces. */
 record NacosNamespaceRoutes(Replica replica, Registry registry, NamespaceStore namespaces) {
     /** Nacos reports this number for every namespace. It limits nothing here. */
     private static final int QUOTA = 200;
 
+    private static final Pattern VALID_ID = Pattern.compile("[\\w-]{1,128}");
+    private static final Pattern VALID_NAME = Pattern.compile("[^@#$%^&*]*");
+
     void addTo(NacosHttpApi api) {
         String v1 = "/v1/console/namespaces";
-        String v2 = "/v2/console/namespace";
+        String admin = "/v3/admin/core/namespace";
+        String console = "/v3/console/core/namespace";
+        List<String> later = List.of("/v2/console/namespace", admin, console);
         api.addResultRoutes("GET", this::getV1, v1)
                 .addResultRoutes(
-                        "GET", request -> list(request.caller()).thenApply(NacosNamespaceRoutes::toJson), v2 + "/list")
-                .addResultRoutes("GET", this::getOne, v2)
-                .addResultRoutes("POST", this::create, v1)
-                .addResultRoutes("POST", request -> create(request).thenApply(NacosNamespaceRoutes::requireCreated), v2)
-                .addResultRoutes("PUT", this::describe, v1, v2)
+                        "GET",
+                        request -> exists(request, request.presentParam("namespaceId"))
+                                .thenApply(exists -> exists ? 1 : 0),
+                        admin + "/check")
+                .addResultRoutes(
+                        "GET",
+                        request -> exists(request, request.presentParam("customNamespaceId")),
+                        console + "/exist");
+        for (String path : later) {
+            api.addResultRoutes("GET", this::getAll, path + "/list").addResultRoutes("GET", this::getOne, path);
+        }
+        String[] all = Stream.concat(Stream.of(v1), later.stream()).toArray(String[]::new);
+        api.addResultRoutes("POST", this::create, all)
+                .addResultRoutes("PUT", this::describe, all)
                 .addResultRoutes(
                         "DELETE",
                         request -> namespaces
                                 .markDeleted(request.caller(), request.requiredParam("namespaceId"))
                                 .thenApply(any -> true),
-                        v1,
-                        v2);
+                        all);
     }
 
     private CompletionStage<?> getV1(NacosHttpRequest request) {
         if (request.booleanParam("checkNamespaceIdExist")) {
-            String id = request.param("customNamespaceId");
-            return list(request.caller())
-                    .thenApply(all -> all.stream().anyMatch(one -> one.id().equals(id)));
+            return exists(request, request.param("customNamespaceId"));
         }
         return request.param("show").equals("all")
                 ? getOne(request)
-                : list(request.caller()).thenApply(all -> NacosHttpApi.envelope(200, "", toJson(all)));
+                : getAll(request).thenApply(all -> NacosHttpApi.envelope(200, "", all));
+    }
+
+    private CompletionStage<Boolean> exists(NacosHttpRequest request, String id) {
+        return list(request.caller())
+                .thenApply(all -> all.stream().anyMatch(one -> one.id().equals(id)));
+    }
+
+    private CompletionStage<Object> getAll(NacosHttpRequest request) {
+        return list(request.caller()).thenApply(all -> JsonRenderer.lazy(all, one -> toJson(request, one)));
     }
 
     private CompletionStage<ObjectNode> getOne(NacosHttpRequest request) {
-        String id = request.namespace();
+        String id = request.version() == 1
+                ? request.namespace()
+                : NacosServiceName.namespace(request.presentParam("namespaceId"));
         return list(request.caller())
                 .thenApply(all -> all.stream()
                         .filter(one -> one.id().equals(id))
                         .findFirst()
-                        .map(NacosNamespaceRoutes::toJson)
-                        .orElseThrow(() -> new WebException(404, "namespaceId [ " + id + " ] not exist")));
+                        .map(one -> toJson(request, one))
+                        .orElseThrow(
+                                () -> NacosError.NAMESPACE_NOT_FOUND.failure("namespaceId [ " + id + " ] not exist")));
     }
 
     private CompletionStage<Boolean> create(NacosHttpRequest request) {
-        String id = request.param("customNamespaceId", "namespaceId", "namespace");
-        return namespaces.create(
-                request.caller(),
-                id.isEmpty() ? UUID.randomUUID().toString() : id,
-                request.param("namespaceName", "namespaceShowName"),
-                request.param("namespaceDesc"));
-    }
-
-    private static boolean requireCreated(boolean isCreated) {
-        if (!isCreated) {
-            throw new WebException(400, "the namespaceId is existed");
+        String given = request.param("customNamespaceId", "namespaceId", "namespace");
+        String id = given.isEmpty() ? UUID.randomUUID().toString() : given;
+        String name = displayName(request);
+        if (!VALID_ID.matcher(id).matches()) {
+            return refuse(
+                    request, NacosError.ILLEGAL_NAMESPACE, "namespaceId [" + id + "] mismatch the pattern " + VALID_ID);
         }
-        return true;
+        if (!VALID_NAME.matcher(name).matches()) {
+            return refuseName(request, name);
+        }
+        CompletionStage<Boolean> created = id.equals(InstanceKey.DEFAULT_NAMESPACE)
+                ? namespaces.authorize(request.caller(), id).thenApply(allowed -> false)
+                : namespaces.create(request.caller(), id, name, request.param("namespaceDesc"));
+        return created.thenCompose(isCreated -> isCreated
+                ? completedFuture(true)
+                : refuse(
+                        request,
+                        request.version() == 3 ? NacosError.NAMESPACE_ALREADY_EXISTS : NacosError.ILLEGAL_NAMESPACE,
+                        "namespaceId [" + id + "] already exist."));
     }
 
     private CompletionStage<Boolean> describe(NacosHttpRequest request) {
-        String id = request.param("namespace", "namespaceId", "customNamespaceId");
+        boolean isV1 = request.version() == 1;
+        String given = request.param("namespace", "namespaceId", "customNamespaceId");
+        String id = given.isEmpty() ? request.requiredParam(isV1 ? "namespace" : "namespaceId") : given;
+        String name = displayName(request);
+        if (!VALID_NAME.matcher(name).matches()) {
+            return refuseName(request, name);
+        }
+        // As in Nacos, the update of a namespace that does not exist succeeds without creating it. V1 has always
+        // created it.
         return namespaces
-                .describe(
-                        request.caller(),
-                        id.isEmpty() ? request.requiredParam("namespace") : id,
-                        request.param("namespaceShowName", "namespaceName"),
-                        request.param("namespaceDesc"))
-                .thenApply(any -> true);
+                .authorize(request.caller(), id)
+                .thenCompose(allowed -> isV1 ? completedFuture(true) : exists(request, id))
+                .thenCompose(exists -> exists
+                        ? namespaces
+                                .describe(request.caller(), id, name, request.param("namespaceDesc"))
+                                .thenApply(any -> true)
+                        : completedFuture(true));
     }
 
-    private static Object toJson(List<Namespace> namespaces) {
-        return JsonRenderer.lazy(namespaces, NacosNamespaceRoutes::toJson);
+    private static String displayName(NacosHttpRequest request) {
+        return request.version() == 1
+                ? request.param("namespaceName", "namespaceShowName")
+                : request.requiredParam("namespaceName");
     }
 
-    private static ObjectNode toJson(Namespace namespace) {
+    private static CompletionStage<Boolean> refuseName(NacosHttpRequest request, String name) {
+        return refuse(request, NacosError.ILLEGAL_NAMESPACE, "namespaceName [" + name + "] contains illegal char");
+    }
+
+    /** Version 1 responds with {@code false} and gives no reason. */
+    private static CompletionStage<Boolean> refuse(NacosHttpRequest request, NacosError error, String message) {
+        return request.version() == 1 ? completedFuture(false) : failedFuture(error.failure(message));
+    }
+
+    private static ObjectNode toJson(NacosHttpRequest request, Namespace namespace) {
         boolean isDefault = namespace.id().equals(InstanceKey.DEFAULT_NAMESPACE);
         return NacosHttpApi.object()
-                .put("namespace", isDefault ? "" : namespace.id())
+                .put("namespace", isDefault && request.version() < 3 ? "" : namespace.id())
                 .put("namespaceShowName", namespace.displayName())
                 .put("namespaceDesc", namespace.description())
                 .put("quota", QUOTA)

@@ -42,6 +42,13 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
     private static final int DATA_EMPTY = 100005;
     private static final int NO_SELECTED_CONFIG = 100006;
 
+    /** The names of the target namespace's parameter, and of the fields in the body. */
+    private record CloneFields(String namespace, String id, String group, String name) {
+        static final CloneFields V1 = new CloneFields("tenant", "cfgId", "group", "dataId");
+        static final CloneFields CONSOLE = new CloneFields("targetNamespaceId", "cfgId", "group", "dataId");
+        static final CloneFields ADMIN = new CloneFields("namespaceId", "configId", "targetGroupName", "targetDataId");
+    }
+
     void addTo(WebRoutes routes) {
         RoutePolicy policy = RoutePolicy.DEFAULT
                 .withErrors(failure -> NacosHttpApi.errorResponse(failure, true))
@@ -92,21 +99,20 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
                         DocumentScope.of(
                                 NacosServiceName.namespace(request.param("namespace", "namespaceId", "tenant"))),
                         options(request, IMPORT_COMMENT))
-                .thenApply(report -> toJson(report, "imported"));
+                .thenApply(report -> toJson(request, report, "imported"));
     }
 
     /** The body lists the documents by number, each with an optional new name and group. */
     CompletionStage<ObjectNode> copy(NacosHttpRequest request) {
-        if (request.form().get("tenant") == null) {
-            throw new WebException(400, "Param 'tenant' is required.");
-        }
-        String namespace = NacosServiceName.namespace(request.param("tenant"));
+        CloneFields fields =
+                request.version() == 1 ? CloneFields.V1 : request.isConsole() ? CloneFields.CONSOLE : CloneFields.ADMIN;
+        String namespace = NacosServiceName.namespace(request.presentParam(fields.namespace));
         TransferOptions options = options(request, "cloned");
         Map<Long, JsonNode> selected = new HashMap<>();
-        for (JsonNode item : parseList(request.json().plain())) {
+        for (JsonNode item : parseList(request.json().plain(), fields)) {
             if (!item.isNull()) {
                 selected.putIfAbsent(
-                        NacosConfigIds.parse("cfgId", item.path("cfgId").asText()), item);
+                        NacosConfigIds.parse(fields.id, item.path(fields.id).asText()), item);
             }
         }
         if (selected.isEmpty()) {
@@ -114,17 +120,19 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
         }
         UnaryOperator<DocumentId> rename = id -> {
             JsonNode item = requireNonNull(selected.get(NacosConfigIds.of(id)));
-            return new DocumentId(namespace, textOr(item, "group", id.group()), textOr(item, "dataId", id.name()));
+            return new DocumentId(
+                    namespace, textOr(item, fields.group, id.group()), textOr(item, fields.name, id.name()));
         };
         return NacosConfigIds.find(transfer.center(), scanner, request.caller(), selected.keySet())
                 .thenCompose(originals -> originals.isEmpty()
                         ? completedFuture(failure(DATA_EMPTY, "no document has one of these ids"))
                         : transfer.copy(request.caller(), originals, namespace, rename, options)
-                                .thenApply(report -> toJson(report, "cloned")));
+                                .thenApply(report -> toJson(request, report, "cloned")));
     }
 
-    private static JsonNode parseList(byte[] body) {
-        String expected = "the body must be a JSON list such as [{\"cfgId\":1,\"dataId\":\"a\",\"group\":\"G\"}]";
+    private static JsonNode parseList(byte[] body, CloneFields fields) {
+        String expected = "the body must be a JSON list such as [{\"%s\":1,\"%s\":\"a\",\"%s\":\"G\"}]"
+                .formatted(fields.id, fields.name, fields.group);
         try {
             JsonNode list = RequestJson.parse(body);
             if (!list.isArray()) {
@@ -150,7 +158,7 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
         return NacosHttpApi.envelope(code, message, NacosHttpApi.object().put("succCount", 0));
     }
 
-    private static ObjectNode toJson(TransferReport report, String done) {
+    private static ObjectNode toJson(NacosHttpRequest request, TransferReport report, String done) {
         boolean aborts = report.isAborted();
         List<Step> refused = report.with(aborts ? Outcome.CONFLICT : Outcome.SKIPPED);
         int skipped = aborts ? report.steps().size() : refused.size();
@@ -166,7 +174,9 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
                     result.put("unrecognizedCount", report.ignored().size()).putArray("unrecognizedData");
             report.ignored().forEach(file -> files.addObject().put("itemName", file));
         }
-        return NacosHttpApi.envelope(200, aborts ? "nothing was " + done : done, result);
+        return request.version() == 3
+                ? NacosHttpApi.envelope(0, "success", result)
+                : NacosHttpApi.envelope(200, aborts ? "nothing was " + done : done, result);
     }
 
     /** Numbers take precedence over all other parameters, as in Nacos. */
@@ -174,8 +184,10 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
         Set<Long> ids = NacosConfigIds.parse(request);
         Predicate<String> name = ConfigSearch.wildcard(request.param("dataId"));
         String application = request.param("appName");
-        DocumentScope scope =
-                new DocumentScope(request.namespace(), request.form().find("group"), Optional.empty());
+        DocumentScope scope = new DocumentScope(
+                request.namespace(),
+                request.form().find(request.version() == 3 ? "groupName" : "group"),
+                Optional.empty());
         CompletionStage<List<DocumentSummary>> selected = ids.isEmpty()
                 ? scanner.list(request.caller(), List.of(scope), id -> name.test(id.name()))
                         .thenApply(all -> all.stream()
@@ -188,10 +200,15 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
                 scanner,
                 request.caller(),
                 all,
-                request.booleanParam("exportV2") ? ArchiveWriter.Format.V2 : ArchiveWriter.Format.V1));
+                request.version() == 3 || request.booleanParam("exportV2")
+                        ? ArchiveWriter.Format.V2
+                        : ArchiveWriter.Format.V1));
     }
 
-    CompletionStage<ObjectNode> removeByIds(NacosHttpRequest request) {
+    CompletionStage<Boolean> removeByIds(NacosHttpRequest request) {
+        if (request.form().get("ids") == null) {
+            throw request.missing("ids");
+        }
         Caller caller = request.caller();
         return NacosConfigIds.find(transfer.center(), scanner, caller, NacosConfigIds.parse(request))
                 .thenCompose(found -> {
@@ -201,7 +218,7 @@ record NacosTransferRoutes(DocumentTransfer transfer, DocumentScanner scanner, N
                     for (DocumentId id : ids) {
                         done = done.thenCompose(any -> documents.remove(caller, id, ""));
                     }
-                    return done.thenApply(any -> NacosHttpApi.envelope(200, "", true));
+                    return done.thenApply(any -> true);
                 });
     }
 }

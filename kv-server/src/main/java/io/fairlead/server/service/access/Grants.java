@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -101,6 +102,18 @@ public final class Grants {
                 throw RefusedException.of(KvError.ROLE_NOT_FOUND);
             }
             return describe(role == null ? Role.getDefaultInstance() : role);
+        });
+    }
+
+    /** Returns the grants of the roles with accepted names, by role. Only root may call it. */
+    public CompletionStage<Map<String, List<Grant>>> listAll(Caller caller, Predicate<String> names) {
+        return commands.read(caller, Need.ROOT, accounts -> {
+            Map<String, List<Grant>> all = new TreeMap<>();
+            accounts.roles().stream()
+                    .filter(role -> names.test(role.getName().toStringUtf8()))
+                    .forEach(role -> all.put(
+                            role.getName().toStringUtf8(), describe(role).grants()));
+            return all;
         });
     }
 

@@ -365,7 +365,8 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
         return replica.rights(caller).mayWrite(keyRange(DESCRIPTIONS + id));
     }
 
-    private CompletionStage<?> authorize(Caller caller, String id) {
+    /** Fails unless the caller may create, change and delete a namespace. */
+    public CompletionStage<?> authorize(Caller caller, String id) {
         CompletionStage<?> allowed = completedFuture(true);
         if (!mayWriteRecord(caller, id)) {
             for (KeyRange range : rangesOf(id)) {
