@@ -1,5 +1,6 @@
 package io.fairlead.server;
 
+import io.fairlead.server.bootstrap.ClusterDiscovery;
 import io.fairlead.server.logging.LogLevel;
 import io.fairlead.server.logging.LogOutputs;
 import io.fairlead.server.settings.Program;
@@ -24,7 +25,8 @@ public final class Settings {
     private Settings() {}
 
     /**
-     * Parses options in the command-line syntax of {@code bin/kv-server}.
+     * Parses options in the command-line syntax of {@code bin/kv-server}. With {@code --discovery-endpoints} and an
+     * unused data directory, waits until all initial members have registered.
      *
      * @throws StartException if an option is invalid, or the options only request help; the message says which
      */
@@ -58,7 +60,7 @@ public final class Settings {
             setUpLog(values);
         }
         notes.forEach(LOG::warn);
-        return ServerConfigParser.read(values);
+        return ClusterDiscovery.resolve(values, ServerConfigParser.read(values));
     }
 
     /** An application that embeds a server may use another logging library, which it configures itself. */

@@ -521,33 +521,37 @@ public enum Setting implements Option {
     ENABLE_PPROF(SWITCH, "false", "Serves Go profiles over HTTP.", ignored("use Java Flight Recorder for profiling")),
     WARNING_APPLY_DURATION(DURATION, "100ms", "Threshold for warnings about slow applies.", ignored(Reasons.SLOW)),
 
-    // Discovery. Rejected, because a member that finds no peers would bootstrap its own cluster.
+    // Discovery.
+    DISCOVERY_ENDPOINTS(
+            OptionGroup.BOOTSTRAP,
+            LIST,
+            "",
+            "Client URLs of another etcd or Fairlead cluster in which the initial members register, in place of"
+                    + " --initial-cluster. Used only on the first start."),
+    DISCOVERY_TOKEN(OptionGroup.BOOTSTRAP, TEXT, "", "Unique name of the new cluster in the discovery service."),
+    DISCOVERY_DIAL_TIMEOUT(OptionGroup.BOOTSTRAP, DURATION, "2s", "Connection timeout for the discovery service."),
+    DISCOVERY_REQUEST_TIMEOUT(OptionGroup.BOOTSTRAP, DURATION, "5s", "Request timeout for the discovery service."),
+    DISCOVERY_INSECURE_TRANSPORT(
+            OptionGroup.BOOTSTRAP,
+            SWITCH,
+            "true",
+            "Connect without TLS to discovery endpoints that have no scheme, unless another discovery TLS option is set."),
+    DISCOVERY_INSECURE_SKIP_TLS_VERIFY(
+            OptionGroup.BOOTSTRAP, SWITCH, "false", "Do not verify the certificate of the discovery service."),
+    DISCOVERY_CERT(OptionGroup.BOOTSTRAP, TEXT, "", "Client certificate for the discovery service, in PEM format."),
+    DISCOVERY_KEY(OptionGroup.BOOTSTRAP, TEXT, "", "Private key for --discovery-cert, in PEM format."),
+    DISCOVERY_CACERT(
+            OptionGroup.BOOTSTRAP, TEXT, "", "Certificate authorities (CAs) of the discovery service, in PEM format."),
+    DISCOVERY_USER(OptionGroup.BOOTSTRAP, TEXT, "", "User name for the discovery service."),
+    DISCOVERY_PASSWORD(OptionGroup.BOOTSTRAP, TEXT, "", "Password of --discovery-user."),
+    DISCOVERY_KEEPALIVE_TIME(DURATION, "2s", "Keepalive interval for the discovery service.", ignored(Reasons.POLLING)),
+    DISCOVERY_KEEPALIVE_TIMEOUT(
+            DURATION, "6s", "Keepalive timeout for the discovery service.", ignored(Reasons.POLLING)),
+
+    // Other kinds of discovery. Rejected, because a member that finds no peers would bootstrap its own cluster.
     DISCOVERY(TEXT, "", "URL of the v2 discovery service for bootstrapping.", refused(Reasons.DISCOVERY)),
     DISCOVERY_SRV(TEXT, "", "DNS domain whose SRV records list the initial members.", refused(Reasons.DISCOVERY)),
-    DISCOVERY_ENDPOINTS(
-            LIST, "", "Endpoints of the v3 discovery service for bootstrapping.", refused(Reasons.DISCOVERY)),
-    DISCOVERY_TOKEN(TEXT, "", "Token of the cluster in the discovery service.", refused(Reasons.DISCOVERY)),
     DISCOVERY_SRV_NAME(TEXT, "", "Suffix of the SRV name for DNS discovery.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_DIAL_TIMEOUT(
-            DURATION, "2s", "Connection timeout for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_REQUEST_TIMEOUT(
-            DURATION, "5s", "Request timeout for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_KEEPALIVE_TIME(
-            DURATION, "2s", "Keepalive interval for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_KEEPALIVE_TIMEOUT(
-            DURATION, "6s", "Keepalive timeout for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_INSECURE_TRANSPORT(
-            SWITCH, "true", "Connects to the discovery service without TLS.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_INSECURE_SKIP_TLS_VERIFY(
-            SWITCH,
-            "false",
-            "Skips verification of the discovery service's certificate.",
-            ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_CERT(TEXT, "", "Client certificate for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_KEY(TEXT, "", "Private key for --discovery-cert.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_CACERT(TEXT, "", "CA certificate of the discovery service.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_USER(TEXT, "", "User name for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
-    DISCOVERY_PASSWORD(TEXT, "", "Password for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
     DISCOVERY_FALLBACK(TEXT, "proxy", "Behavior when discovery fails.", ignored(Reasons.NO_DISCOVERY)),
     DISCOVERY_PROXY(TEXT, "", "HTTP proxy for the discovery service.", ignored(Reasons.NO_DISCOVERY)),
 
@@ -631,9 +635,10 @@ public enum Setting implements Option {
         static final String SLOW = "use --warning-unary-request-duration, which logs the cause of slow requests";
         static final String OWN_CALLS = "members do not connect to their own client ports";
         static final String DISCOVERY =
-                "without cluster discovery, each member would bootstrap its own cluster: list the"
-                        + " members in --initial-cluster";
-        static final String NO_DISCOVERY = "cluster discovery is not supported";
+                "without v2 or DNS discovery, each member would bootstrap its own cluster: list the"
+                        + " members in --initial-cluster, or use --discovery-endpoints";
+        static final String NO_DISCOVERY = "v2 and DNS discovery are not supported";
+        static final String POLLING = "members poll the discovery service, with --discovery-request-timeout";
         static final String NO_PROXY = "proxy mode is not supported";
         static final String V2 = "there is no separate v2 store: --enable-v2 serves the v3 keys";
 

@@ -85,6 +85,14 @@ public final class SettingValues implements OptionValues {
                         () -> problems.add(where + ": unknown feature gate '" + name + "'"));
     }
 
+    /** Returns a copy in which one setting has another value. */
+    public SettingValues with(Option setting, String value) {
+        SettingValues copy = new SettingValues(program);
+        copy.values.putAll(values);
+        copy.values.put(setting, value);
+        return copy;
+    }
+
     /** Whether the setting was set explicitly. */
     public boolean isSet(Option setting) {
         return values.containsKey(setting);

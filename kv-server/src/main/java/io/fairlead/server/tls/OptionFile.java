@@ -1,6 +1,7 @@
 package io.fairlead.server.tls;
 
 import io.fairlead.server.StartException;
+import io.fairlead.server.common.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -29,7 +30,8 @@ public record OptionFile(String option, String path) {
      *
      * @throws StartException if it is unreadable, empty or too large
      */
-    byte[] read() {
+    @Internal
+    public byte[] read() {
         Path file = Path.of(path);
         if (Files.isDirectory(file)) {
             throw new StartException(this + " is a directory: specify a file");

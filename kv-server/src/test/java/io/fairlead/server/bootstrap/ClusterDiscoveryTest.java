@@ -1,0 +1,109 @@
+package io.fairlead.server.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.PutResponse;
+import io.fairlead.server.Calls;
+import io.fairlead.server.ClusterMember;
+import io.fairlead.server.FreePort;
+import io.fairlead.server.OneMember;
+import io.fairlead.server.ServerConfig;
+import io.fairlead.server.Settings;
+import io.fairlead.server.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Bootstrapping with etcd's v3 discovery protocol. */
+@Timeout(60)
+class ClusterDiscoveryTest {
+    private static OneMember service;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws IOException {
+        service = new OneMember(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        service.close();
+    }
+
+    private static void setSize(String token, String size) {
+        try (Calls calls = new Calls(service.port())) {
+            calls.call(
+                    "etcdserverpb.KV/Put",
+                    PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("/_etcd/registry/" + token + "/_config/size"))
+                            .setValue(ByteString.copyFromUtf8(size))
+                            .build(),
+                    PutResponse.getDefaultInstance());
+        }
+    }
+
+    /** No member is started, so nothing listens at the peer URL. */
+    private ServerConfig discover(String token, int member, String... options) {
+        return Settings.parse(Stream.concat(
+                        Stream.of(
+                                "--name=n" + member,
+                                "--data-dir=" + directory.resolve("n" + member),
+                                "--listen-peer-urls=http://127.0.0." + member + ":2380",
+                                "--discovery-token=" + token,
+                                "--discovery-endpoints=" + service.url()),
+                        Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void the_first_members_to_register_form_the_cluster_and_restart_without_the_service() throws Exception {
+        setSize("two", "2");
+        String unreachable = "--discovery-endpoints=127.0.0.1:" + FreePort.next();
+
+        CompletableFuture<ServerConfig> first = CompletableFuture.supplyAsync(
+                () -> discover("two", 1, unreachable + "," + service.url(), "--discovery-user=unused"));
+        ServerConfig second = discover("two", 2);
+
+        assertThat(second.members()).extracting(ClusterMember::name).containsExactlyInAnyOrder("n1", "n2");
+        assertThat(first.get(30, TimeUnit.SECONDS).clusterId()).isEqualTo(second.clusterId());
+        assertThatThrownBy(() -> discover("two", 3)).hasMessageContaining("cluster is full");
+
+        Files.createFile(directory.resolve("n2/member"));
+        assertThat(discover("two", 2, unreachable).members()).isEqualTo(second.members());
+    }
+
+    @Test
+    void a_used_data_directory_without_the_discovered_members_does_not_bootstrap() throws IOException {
+        Files.createFile(Files.createDirectory(directory.resolve("n1")).resolve("member"));
+
+        assertThat(discover("unused", 1).joining()).isTrue();
+    }
+
+    @Test
+    void a_missing_or_invalid_size_and_contradicting_options_are_rejected() {
+        setSize("bad", "0");
+
+        assertThatThrownBy(() -> discover("missing", 1))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("size key not found");
+        assertThatThrownBy(() -> discover("bad", 1)).hasMessageContaining("size key is bad");
+        assertThatThrownBy(() -> discover("", 1)).hasMessageContaining("both --discovery-token and");
+        assertThatThrownBy(() -> discover("bad", 1, "--initial-cluster=n1=http://127.0.0.1:2380"))
+                .hasMessageContaining("are both set");
+        assertThatThrownBy(() -> discover("bad", 1, "--initial-cluster-state=existing"))
+                .hasMessageContaining("only bootstraps a new cluster");
+    }
+}
