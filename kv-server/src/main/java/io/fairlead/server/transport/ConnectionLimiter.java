@@ -63,10 +63,15 @@ public final class ConnectionLimiter {
 
     private static int processLimit() {
         long byHeap = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION;
-        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        long descriptors = maxFileDescriptors();
+        return limitFor(descriptors > 0 ? descriptors : Integer.MAX_VALUE, byHeap);
+    }
+
+    /** Returns the limit on open files of this process, or 0 if it is unknown. */
+    static long maxFileDescriptors() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : 0;
-        return limitFor(descriptors > 0 ? descriptors : Integer.MAX_VALUE, byHeap);
     }
 
     static int limitFor(long descriptors, long byHeap) {

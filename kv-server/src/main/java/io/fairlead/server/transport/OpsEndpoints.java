@@ -1,9 +1,12 @@
 package io.fairlead.server.transport;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.Version;
+import io.fairlead.server.common.Json;
 import io.fairlead.server.observability.metrics.HealthMetrics;
 import io.fairlead.server.observability.metrics.MetricsText;
 import io.fairlead.server.replica.Replica;
+import io.fairlead.server.replica.Standing;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -12,16 +15,18 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Objects;
 
-/** Serves the health, version and metrics endpoints. */
+/** Serves the health, version, metrics and debug endpoints. */
 public final class OpsEndpoints implements Handler<HttpServerRequest> {
     static final String TEXT = "text/plain; charset=utf-8";
 
+    private final Replica replica;
     private final HealthEndpoints health;
 
     private final PrometheusRegistry metrics;
 
     /** Creates the endpoints for {@code replica} and {@code metrics}. */
     public OpsEndpoints(Replica replica, PrometheusRegistry metrics) {
+        this.replica = replica;
         this.health = new HealthEndpoints(replica, new HealthMetrics(metrics));
         this.metrics = metrics;
     }
@@ -41,8 +46,26 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
         switch (path) {
             case "/version" -> respond(request, 200, "application/json", Version.PAGE);
             case "/metrics" -> handleMetrics(request);
+            case "/debug/vars" -> respond(request, 200, "application/json; charset=utf-8", variables());
             default -> respond(request, 404, TEXT, "404 page not found\n");
         }
+    }
+
+    /** etcd's variables without those of the Go runtime, and without the command line, which may hold secrets. */
+    private String variables() {
+        Standing standing = replica.standing();
+        String state = standing.leader() == replica.memberId() ? "StateLeader" : "StateFollower";
+        ObjectNode variables = Json.MAPPER.createObjectNode();
+        variables.put("file_descriptor_limit", ConnectionLimiter.maxFileDescriptors());
+        variables
+                .putObject("raft.status")
+                .put("id", Long.toHexString(replica.memberId()))
+                .put("term", standing.term())
+                .put("commit", standing.commitIndex())
+                .put("lead", Long.toHexString(standing.leader()))
+                .put("raftState", state)
+                .put("applied", standing.appliedIndex());
+        return variables + "\n";
     }
 
     /** Scrapes on a worker thread: the output has thousands of lines, and the first scrape loads many classes. */

@@ -77,6 +77,14 @@ class HealthEndpointsTest {
     }
 
     @Test
+    void debug_vars_reports_the_raft_status_without_the_command_line() throws Exception {
+        assertThat(alone.get("/debug/vars").body())
+                .startsWith("{\"file_descriptor_limit\":")
+                .contains("\"raft.status\":{\"id\":\"", "\"lead\":\"0\",\"raftState\":\"StateFollower\"")
+                .doesNotContain("cmdline");
+    }
+
+    @Test
     void other_methods_are_told_what_is_allowed() throws Exception {
         HttpResponse<String> response = member.post("/health", "");
 
