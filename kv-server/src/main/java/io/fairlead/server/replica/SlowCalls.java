@@ -82,7 +82,7 @@ public final class SlowCalls {
             lastLogNanos = System.nanoTime();
         }
         LOG.warn(
-                "slow call: took_ms={} because={} call={} about={} user={} remote={} others={}",
+                "request stats of a slow call: took_ms={} because={} call={} about={} user={} remote={} others={}",
                 took.toMillis(),
                 reason,
                 caller.call(),

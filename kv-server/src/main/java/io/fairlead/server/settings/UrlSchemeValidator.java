@@ -36,6 +36,9 @@ final class UrlSchemeValidator {
             problems.add("the client URL https://" + secure.get(0)
                     + " needs a certificate: set --cert-file and --key-file, or generate a self-signed one"
                     + " with --auto-tls");
+            if (metrics.stream().anyMatch(HostPortUrl::isSecure)) {
+                problems.add("client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
+            }
         }
         Set<String> secureAddresses = new HashSet<>();
         secure.forEach(endpoint -> secureAddresses.add(endpoint.toString()));

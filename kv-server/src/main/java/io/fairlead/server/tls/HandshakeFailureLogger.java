@@ -30,7 +30,7 @@ final class HandshakeFailureLogger implements ObservedSslHandler.Listener {
         }
         String reason = Tls.explain(failure);
         LOG.warn(
-                "TLS handshake with a client failed: remote={} cause={}{}",
+                "rejected connection on client endpoint: TLS handshake with a client failed: remote={} cause={}{}",
                 host(channel.remoteAddress()),
                 reason,
                 Tls.isRefusedCertificate(failure)

@@ -25,7 +25,8 @@ final class TlsOnPlaintextDetector extends ChannelInboundHandlerAdapter {
                 && in.getUnsignedShort(in.readerIndex()) == HANDSHAKE) {
             ReferenceCountUtil.release(message);
             LOG.warn(
-                    "TLS handshake with a client failed: remote={} cause=the client uses TLS, but port {}"
+                    "rejected connection on client endpoint: TLS handshake with a client failed: remote={}"
+                            + " cause=the client uses TLS, but port {}"
                             + " does not: connect with http://, or use https:// for this port in"
                             + " --listen-client-urls",
                     ctx.channel().remoteAddress() instanceof InetSocketAddress remote

@@ -179,7 +179,8 @@ class TlsPortTest {
         assertServed(port, certificates.client(certificates.sign("alice")));
 
         assertTurnedAway(port, certificates.client());
-        awaitSaid("TLS handshake with a client failed: remote=127.0.0.1 cause=the remote side did not"
+        awaitSaid("rejected connection on client endpoint: TLS handshake with a client failed:"
+                + " remote=127.0.0.1 cause=the remote side did not"
                 + " present the required certificate");
         assertTurnedAway(port, certificates.client(stranger));
         awaitSaid("'CN=stranger'", "is not signed by a CA in --trusted-ca-file " + certificates.crt("authority"));

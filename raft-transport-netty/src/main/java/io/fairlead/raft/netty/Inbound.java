@@ -153,7 +153,9 @@ final class Inbound {
                 : peer;
         if (shared.episodes().begins(kind + " from " + who, System.nanoTime())) {
             LOG.warn(
-                    "closing a peer connection: peer={} remote={} cause={}",
+                    admitted == null
+                            ? "rejected connection on peer endpoint: peer={} remote={} cause={}"
+                            : "closing a peer connection: peer={} remote={} cause={}",
                     peer,
                     ctx.channel().remoteAddress(),
                     cause);
