@@ -46,7 +46,8 @@ class ArchitectureTest {
                     Lease.class,
                     LeaseChange.class,
                     RestoredRevisions.class,
-                    Revision.class)
+                    Revision.class,
+                    StoreCounters.class)
             .or(resideInAnyPackage(PROTO, WIRE, "java..", "org.jspecify..", "org.slf4j..", "com.google.protobuf.."));
 
     @ArchTest
