@@ -10,6 +10,7 @@ module io.fairlead.raft.netty {
     requires transitive io.netty.handler;
     requires transitive io.netty.transport;
     requires io.netty.transport.classes.epoll;
+    requires io.netty.transport.unix.common;
     requires org.slf4j;
     requires static transitive org.jspecify;
 }

@@ -41,9 +41,9 @@ public record ClusterMember(String name, List<String> peerUrls, long id) {
         }
     }
 
-    /** The member's peer address as {@code host:port}. */
+    /** The member's address for the Raft configuration, with all its peer URLs. */
     @Internal
     public String address() {
-        return HostPort.parse(peerUrls.get(0)).toString();
+        return HostPort.addressOf(peerUrls);
     }
 }

@@ -6,8 +6,10 @@ import io.fairlead.server.bootstrap.AdapterPorts;
 import io.fairlead.server.bootstrap.ClientEndpoints;
 import io.fairlead.server.bootstrap.ConsensusLayer;
 import io.fairlead.server.bootstrap.DataDirectory;
+import io.fairlead.server.bootstrap.ForcedRecovery;
 import io.fairlead.server.bootstrap.NativePreloader;
 import io.fairlead.server.bootstrap.RecoveryMarkers;
+import io.fairlead.server.bootstrap.SocketFiles;
 import io.fairlead.server.bootstrap.StartupResources;
 import io.fairlead.server.bootstrap.StoreServices;
 import io.fairlead.server.bootstrap.TlsContexts;
@@ -34,6 +36,7 @@ public final class Server implements AutoCloseable {
     private final StoreServices storeServices;
     private final ClientEndpoints endpoints;
     private final AdapterPorts adapterPorts;
+    private final CompletableFuture<Void> caughtUp;
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
     /** Stop actions of the background tasks that use the store. */
@@ -41,10 +44,7 @@ public final class Server implements AutoCloseable {
 
     private Server(ServerConfig options, UnaryOperator<Transport> network, StartupResources startup)
             throws IOException {
-
-        if (options.rules().forceNewCluster()) {
-            DataDirectory.requireSoleVoter(options.dataDirectory());
-        }
+        SocketFiles.prepare(options);
         TlsContexts tls = TlsContexts.open(options);
         adapterPorts = new AdapterPorts(options, tls.clients());
         startup.addBackgroundTask(adapterPorts::close); // Closed first, so that their clients reconnect early.
@@ -59,7 +59,7 @@ public final class Server implements AutoCloseable {
                         .orElse(consensus.group().status().lastIndex()));
         endpoints = ClientEndpoints.open(consensus, storeServices, tls, adapterPorts, registry, startup);
         StoreServices.startDeferred(consensus, registry, startup);
-        consensus.publishMemberInfo(startup);
+        caughtUp = consensus.publishMemberInfo(startup);
         backgroundTasks = startup.backgroundTasks();
     }
 
@@ -79,6 +79,14 @@ public final class Server implements AutoCloseable {
      * @throws StartException if it cannot be started; the message says why and what to do
      */
     public static Server start(ServerConfig options, UnaryOperator<Transport> network) {
+        if (options.rules().forceNewCluster()) {
+            ForcedRecovery.requireSoleVoter(options.dataDirectory());
+        }
+        return open(options, network);
+    }
+
+    /** Starts a member without regard to {@code --force-new-cluster}. */
+    static Server open(ServerConfig options, UnaryOperator<Transport> network) {
         NativePreloader.start();
         DataDirectory.prepare(options.dataDirectory());
         StartupResources startup = new StartupResources();
@@ -109,6 +117,11 @@ public final class Server implements AutoCloseable {
     /** Returns a future that completes when this member first knows a leader. Until then, client requests wait. */
     public CompletableFuture<Long> led() {
         return endpoints.firstLeader();
+    }
+
+    /** Completes when this member has caught up with the cluster, is listed under its name, and votes unless it is a learner. */
+    CompletableFuture<Void> caughtUp() {
+        return caughtUp;
     }
 
     /** Calls {@code action} when this member fails. After a {@link StoreDiffersException}, a restart recovers it. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The validated configuration of a server, independent of its source (flags, environment or file).
@@ -16,7 +17,7 @@ import java.util.Map;
  * @param dataDirectory the data directory
  * @param listenClients the addresses on which the member listens for clients
  * @param advertiseClientUrls the URLs advertised to clients
- * @param listenPeer the address on which the member listens for other members
+ * @param listenPeer the first address on which the member listens for other members
  * @param members all initial members, including this one
  * @param self this member
  * @param clusterId the cluster ID
@@ -34,6 +35,7 @@ import java.util.Map;
  * @param registry settings of the service registry
  * @param adapterOptions the protocol adapter options that are set, by flag name. If {@code clients} has a component
  *     for an option, that component takes precedence
+ * @param otherListenPeers further addresses on which the member listens for other members
  */
 public record ServerConfig(
         String name,
@@ -56,7 +58,8 @@ public record ServerConfig(
         AuthRules auth,
         Encryption encryption,
         RegistryRules registry,
-        Map<String, String> adapterOptions) {
+        Map<String, String> adapterOptions,
+        List<HostPortUrl> otherListenPeers) {
 
     /** The allowance for protocol overhead on top of a request, as in etcd. */
     private static final int OVERHEAD_BYTES = 512 * 1024;
@@ -103,7 +106,8 @@ public record ServerConfig(
                 auth,
                 encryption,
                 RegistryRules.DEFAULTS,
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     /** Settings with a watch progress interval of 10 minutes. */
@@ -160,15 +164,16 @@ public record ServerConfig(
         return clients.listenMetrics().stream().map(HostPortUrl::of).distinct().toList();
     }
 
+    /** All addresses on which the member listens for other members. */
+    @Internal
+    public List<HostPortUrl> listenPeers() {
+        return Stream.concat(Stream.of(listenPeer), otherListenPeers.stream()).toList();
+    }
+
     /** Returns the port on each host that serves clients; empty if the port is not positive. */
     @Internal
     public List<HostPortUrl> onClientHosts(int port) {
-        Map<String, HostPortUrl> byHost = new LinkedHashMap<>();
-        if (port > 0) {
-            listenClients.forEach(address ->
-                    byHost.putIfAbsent(address.host(), new HostPortUrl(address.host(), port, address.isSecure())));
-        }
-        return List.copyOf(byHost.values());
+        return HostPortUrl.onHostsOf(listenClients, port);
     }
 
     /** Returns a copy with the given cluster and member ids instead of those derived from the options. */
@@ -195,14 +200,15 @@ public record ServerConfig(
                 auth,
                 encryption,
                 registry,
-                adapterOptions);
+                adapterOptions,
+                otherListenPeers);
     }
 
     /**
      * A listen address.
      *
-     * @param host a name or an address
-     * @param port 1 to 65535
+     * @param host a name or an address, or the path of a Unix socket
+     * @param port 1 to 65535; 0 to let the system choose; -1 for a Unix socket
      * @param isSecure whether the address uses TLS
      */
     public record HostPortUrl(String host, int port, boolean isSecure) {
@@ -217,9 +223,36 @@ public record ServerConfig(
                     address.host().isEmpty() ? "0.0.0.0" : address.host(), address.port(), address.isSecure());
         }
 
+        /** Returns the port on each host, or on loopback if there are only Unix sockets; empty if it is not positive. */
+        @Internal
+        public static List<HostPortUrl> onHostsOf(List<HostPortUrl> addresses, int port) {
+            if (port <= 0 || addresses.isEmpty()) {
+                return List.of();
+            }
+            Map<String, HostPortUrl> byHost = new LinkedHashMap<>();
+            addresses.stream()
+                    .filter(address -> !address.isUnixSocket())
+                    .forEach(address ->
+                            byHost.putIfAbsent(address.host, new HostPortUrl(address.host, port, address.isSecure)));
+            return byHost.isEmpty()
+                    ? List.of(new HostPortUrl("127.0.0.1", port, addresses.get(0).isSecure))
+                    : List.copyOf(byHost.values());
+        }
+
+        /** Whether this is a Unix socket, whose path is {@link #host}. */
+        @Internal
+        public boolean isUnixSocket() {
+            return port == HostPort.NO_PORT;
+        }
+
+        @Internal
+        public HostPort toHostPort() {
+            return new HostPort(isSecure, host, port);
+        }
+
         @Override
         public String toString() {
-            return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+            return toHostPort().toString();
         }
     }
 }

@@ -1,11 +1,14 @@
 package io.fairlead.server;
 
 import io.fairlead.raft.GroupStoppedException;
+import io.fairlead.server.bootstrap.DataDirectory;
+import io.fairlead.server.bootstrap.ForcedRecovery;
 import io.fairlead.server.bootstrap.StoreResync;
 import io.fairlead.server.settings.Program;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +37,11 @@ final class ServerProcess {
     /** Starts the server. Returns false if it cannot be started: the process ends then. */
     synchronized boolean start() {
         try {
+            if (config.rules().forceNewCluster() && program == Program.ETCD) {
+                ForcedRecovery.removeOtherMembers(config.dataDirectory());
+            } else if (config.rules().forceNewCluster()) {
+                ForcedRecovery.requireSoleVoter(config.dataDirectory());
+            }
             openOrResync();
             Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
             return true;
@@ -76,16 +84,18 @@ final class ServerProcess {
     }
 
     private void open() {
-        Server started = Server.start(config);
+        boolean isJoining = config.joining() && !DataDirectory.isUsed(config.dataDirectory());
+        Server started = Server.open(config, UnaryOperator.identity());
         server = started;
         started.onFailure(this::onFailure);
-        CompletableFuture<?> serving = program == Program.ETCD ? started.led() : CompletableFuture.completedFuture("");
+        CompletableFuture<?> serving =
+                program == Program.ETCD || isJoining ? started.caughtUp() : CompletableFuture.completedFuture("");
         ready = serving.thenRun(started::logReady);
     }
 
     /**
-     * Completes when readiness has been logged. Under etcd's name this waits for a leader, as etcd does and its scripts
-     * expect. Under its own name a member is ready as soon as it responds.
+     * Completes when readiness has been logged. Under etcd's name this waits until the member has caught up, as etcd
+     * does and its scripts expect. Under its own name only a joining member waits; others are ready when they respond.
      */
     synchronized CompletableFuture<Void> ready() {
         return ready;

@@ -17,6 +17,9 @@ class HostPortTest {
         "http://my_etcd_1:2379, http://my_etcd_1:2379",
         "http://[::1]:2379, http://[::1]:2379",
         "http://[fe80::1%25eth0]:2379/, http://[fe80::1%eth0]:2379",
+        "http://127.0.0.1:0, http://127.0.0.1:0",
+        "unix://localhost:2379, unix://localhost:2379",
+        "unixs:/run/a.sock, unixs:///run/a.sock",
     })
     void one_place_has_one_spelling(String written, String url) {
         assertThat(HostPort.parse(written).url()).isEqualTo(url);
@@ -25,12 +28,12 @@ class HostPortTest {
     @ParameterizedTest
     @CsvSource({
         "http://127.0.0.1:237900, has the invalid port 237900",
-        "http://127.0.0.1:0, has the invalid port 0",
         "http://127.0.0.1, needs a host and a port",
         "127.0.0.1:2379, is not a URL like",
         "http://::1:2379, IPv6 address in brackets",
         "http://127.0.0.1:2379/v3, remove everything before the host and after the port",
-        "unix://localhost:2379, use an http:// or https:// URL",
+        "unix://, needs the path of a file",
+        "unix:///run/, needs the path of a file",
     })
     void what_is_wrong_is_said(String written, String problem) {
         assertThatIllegalArgumentException()

@@ -123,6 +123,23 @@ public final class DisasterRecovery implements AutoCloseable {
             throw new IllegalArgumentException(
                     "the plan is for another data directory: create a recovery plan for this directory");
         }
+        return forceNewCluster(randomness);
+    }
+
+    /**
+     * Performs the recovery without a plan: removes all other voters and learners, whether or not they still form a
+     * majority or have more entries. Prefer {@link #forceNewCluster(RecoveryPlan, LongSupplier)}, which checks that.
+     *
+     * @param randomness the source of the new cluster ID; it must never return the same value twice, on any machine
+     * @return the new cluster ID, which the node and the transport must use from now on
+     * @throws InvalidConfigException if the survivor's data is corrupt or it is not a member; nothing was changed
+     * @throws IOException if an I/O error occurs; open the directory again to see whether it was recovered
+     */
+    public long forceNewCluster(LongSupplier randomness) throws IOException {
+        List<String> objections = RecoveryPlan.objectionsTo(survivor);
+        if (!objections.isEmpty()) {
+            throw new InvalidConfigException(objections);
+        }
         long clusterId = randomness.getAsLong();
         while (clusterId == 0
                 || clusterId == member.clusterId()

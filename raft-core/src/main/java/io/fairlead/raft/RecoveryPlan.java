@@ -39,6 +39,18 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
 
     /** {@return the reasons why this plan must not be executed, each with its remedy; empty if there are none} */
     public List<String> objections() {
+        List<String> objections = objectionsTo(base);
+        checkOthers(objections);
+        checkEverybodyIsAccountedFor(objections);
+        if (!base.groups().isEmpty() && base.groups().stream().allMatch(this::hasQuorum)) {
+            objections.add("the surviving members (" + hex(present()) + ") are a majority in every group:"
+                    + " start them instead, and no data is lost");
+        }
+        return objections;
+    }
+
+    /** The reasons why no cluster can continue with the data of {@code base}. */
+    static List<String> objectionsTo(Survivor base) {
         List<String> objections = new ArrayList<>();
         if (base.groups().isEmpty()) {
             objections.add("the data directory has no groups: there is nothing to recover");
@@ -51,12 +63,6 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
                 objections.add(name(group) + " does not contain member " + hex(base.memberId())
                         + " (it was removed, or never received the membership); use another surviving member");
             }
-        }
-        checkOthers(objections);
-        checkEverybodyIsAccountedFor(objections);
-        if (!base.groups().isEmpty() && base.groups().stream().allMatch(this::hasQuorum)) {
-            objections.add("the surviving members (" + hex(present()) + ") are a majority in every group:"
-                    + " start them instead, and no data is lost");
         }
         return objections;
     }

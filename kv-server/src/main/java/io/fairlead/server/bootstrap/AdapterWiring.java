@@ -60,11 +60,7 @@ final class AdapterWiring {
                 clock,
                 workers.start("vitals"));
         startup.addBackgroundTask(stats::close);
-        PeerFanOut peers = new PeerFanOut(
-                consensus.members(),
-                config.self().id(),
-                peerHandler,
-                connection -> peerTls.ifPresent(port -> port.secure(connection)));
+        PeerFanOut peers = new PeerFanOut(consensus.members(), config.self().id(), peerHandler, peerTls);
         RegistryServices registryServices = new RegistryServices(
                 replica,
                 workers,

@@ -18,6 +18,7 @@ import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Version;
 import io.fairlead.server.logging.KnownNames;
+import io.fairlead.server.members.LearnerPromoter;
 import io.fairlead.server.members.MemberPublisher;
 import io.fairlead.server.members.Members;
 import io.fairlead.server.members.PeerHttpHandler;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,7 +101,7 @@ public record ConsensusLayer(
         membersFuture.complete(members);
         MemberMetrics.register(registry, group, transport::peerStats);
         group.addListener(new LeaderLossLogger(group, config.electionTimeout()));
-        group.addListener(new PeerAddressUpdater(group, config.self().address()));
+        group.addListener(new PeerAddressUpdater(group, config.self().address(), machine.store()::featureLevel));
         identity.peers().forEach(node::addPeer);
         cluster.forEachName(onMemberName);
         node.start();
@@ -124,11 +126,15 @@ public record ConsensusLayer(
         return node.workers();
     }
 
-    /** Publishes this member's name and client URLs to the cluster. */
-    public void publishMemberInfo(StartupResources startup) {
+    /**
+     * Publishes this member's name and client URLs to the cluster.
+     *
+     * @return completes when this member has caught up, is listed under its name, and votes unless it is a learner
+     */
+    public CompletableFuture<Void> publishMemberInfo(StartupResources startup) {
         Worker worker = workers().start("publication");
         startup.addBackgroundTask(worker::close);
-        new MemberPublisher(
+        MemberPublisher publisher = new MemberPublisher(
                 group,
                 machine.store(),
                 worker,
@@ -139,6 +145,7 @@ public record ConsensusLayer(
                         .build(),
                 new SecureRandom().nextLong(),
                 onMemberName);
+        return publisher.published().thenCompose(done -> LearnerPromoter.whenPromoted(group));
     }
 
     private static void registerLogNames(ServerConfig config) {
@@ -204,7 +211,7 @@ public record ConsensusLayer(
         NettyTransportConfig.Builder transportConfig = NettyTransportConfig.builder(
                         config.clusterId(),
                         config.self().id(),
-                        config.listenPeer().toString())
+                        config.listenPeers().stream().map(Object::toString).collect(Collectors.joining(",")))
                 .advertisedAddress(config.self().address())
                 .guests(pages);
         tls.ifPresent(port -> transportConfig.tls(port.forPeers()));

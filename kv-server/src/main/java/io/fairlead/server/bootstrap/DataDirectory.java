@@ -25,9 +25,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,7 +84,7 @@ public final class DataDirectory {
 
     /** Removes a store that is marked as corrupt. Keeps it for diagnosis if there is enough disk space. */
     private void quarantineCorruptStore() throws IOException {
-        if (!Files.exists(path.resolve(CORRUPT_MARKER))) {
+        if (!isStoreCorrupt(path)) {
             return;
         }
         Path store = path.resolve("kv");
@@ -203,33 +200,13 @@ public final class DataDirectory {
         LOG.warn("{}: free disk space soon, or this member will stop", message);
     }
 
-    /**
-     * Implements {@code --force-new-cluster}. Scripts leave the flag set, so a sole voter simply starts. Removing other
-     * voters requires the explicit recovery tool.
-     *
-     * @throws StartException if the stored configuration has other voters; the message says how to remove them
-     */
-    public static void requireSoleVoter(Path path) throws IOException {
-        if (!isUsed(path)) {
-            return;
-        }
-        Survivor survivor = Survivor.in(path);
-        SortedSet<Long> others = new TreeSet<>();
-        for (Survivor.GroupState group : survivor.groups()) {
-            others.addAll(group.configuration().voters());
-            others.addAll(group.configuration().outgoingVoters());
-        }
-        others.remove(survivor.memberId());
-        if (!others.isEmpty()) {
-            String lost = others.stream().map(Long::toHexString).collect(Collectors.joining(","));
-            throw new StartException("--force-new-cluster: other voting members are recorded in " + path
-                    + ". If they are permanently lost, run 'bin/force-new-cluster " + path + " --lost " + lost
-                    + "', which first reports what would be lost");
-        }
+    /** Returns whether the store is to be discarded at the next start. */
+    static boolean isStoreCorrupt(Path path) {
+        return Files.exists(path.resolve(CORRUPT_MARKER));
     }
 
     /** Returns whether a member has already initialized this directory. */
-    static boolean isUsed(Path path) {
+    public static boolean isUsed(Path path) {
         return new DataDirectory(path).isUsed;
     }
 

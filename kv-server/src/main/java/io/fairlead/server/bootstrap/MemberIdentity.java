@@ -33,12 +33,12 @@ record MemberIdentity(ServerConfig config, Map<Long, String> peers) {
                 .orElseThrow(() -> new StartException(
                         "the cluster has no member at " + config.self().peerUrls()
                                 + ": add it first with 'etcdctl member add " + config.name() + " --peer-urls="
-                                + config.self().peerUrls().get(0) + "'; the current peer URLs are "
+                                + String.join(",", config.self().peerUrls()) + "'; the current peer URLs are "
                                 + joinInfo.peerUrls().values()));
         Map<Long, String> peers = new TreeMap<>();
         joinInfo.peerUrls().forEach((member, urls) -> {
             if (member != id) {
-                HostPort.addressIn(urls.get(0)).ifPresent(address -> peers.put(member, address));
+                peers.put(member, HostPort.addressOf(urls));
             }
         });
         return new MemberIdentity(config.withIds(joinInfo.clusterId(), id), peers);
@@ -55,7 +55,7 @@ record MemberIdentity(ServerConfig config, Map<Long, String> peers) {
                             + " must list the members of the cluster to join");
         }
         try {
-            return JoinInfo.fetch(others, connection -> tls.ifPresent(port -> port.secure(connection)));
+            return JoinInfo.fetch(others, tls);
         } catch (IOException e) {
             throw new StartException(
                     "--initial-cluster-state is existing, but no other member in --initial-cluster responds: "

@@ -5,8 +5,10 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Member;
+import io.fairlead.server.members.MembershipCoordinator;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +23,11 @@ final class PeerAddressUpdater implements RaftListener {
 
     private final RaftGroup<?> group;
     private final String address;
+    private final IntSupplier featureLevel;
 
-    /** @param address where peers reach this member, {@code host:port} */
-    PeerAddressUpdater(RaftGroup<?> group, String address) {
+    /** @param address where peers reach this member */
+    PeerAddressUpdater(RaftGroup<?> group, String address, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.group = group;
         this.address = address;
     }
@@ -32,7 +36,9 @@ final class PeerAddressUpdater implements RaftListener {
     public void onLeaderReady(long term) {
         Configuration current = group.configuration();
         String known = current.member(group.memberId()).map(Member::address).orElse(address);
-        if (known.equals(address) || current.isJoint()) {
+        if (known.equals(address)
+                || current.isJoint()
+                || !MembershipCoordinator.canRecord(address, featureLevel.getAsInt())) {
             return;
         }
         Membership corrected = new Membership(members(current, current.voters()), members(current, current.learners()))

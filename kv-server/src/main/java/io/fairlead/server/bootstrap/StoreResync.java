@@ -40,11 +40,7 @@ public final class StoreResync {
                 .filter(member -> member.id() != config.self().id())
                 .flatMap(member -> member.peerUrls().stream())
                 .toList();
-        PeerHealthProbe probe = new PeerHealthProbe(
-                config.self().id(),
-                config.clusterId(),
-                urls,
-                connection -> tls.ifPresent(port -> port.secure(connection)));
+        PeerHealthProbe probe = new PeerHealthProbe(config.self().id(), config.clusterId(), urls, tls);
         long startNanos = System.nanoTime();
         int successes = 0;
         while (!urls.isEmpty() && System.nanoTime() - startNanos < TIMEOUT.toNanos()) {

@@ -10,7 +10,6 @@ import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.AuditRules;
 import io.fairlead.server.AuthRules;
 import io.fairlead.server.ClusterRules;
-import io.fairlead.server.HostPort;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
 import io.fairlead.server.StoreDiffersException;
@@ -115,7 +114,6 @@ public record StoreServices(
                 consensus.group(),
                 consensus.members(),
                 new MembershipPolicy(rules.strictReconfigCheck(), rules.maxLearners()),
-                HostPort::addressIn,
                 new SecureRandom()::nextLong,
                 consensus.raft().requestTimeout());
         consensus

@@ -43,15 +43,14 @@ public record TlsContexts(Optional<TlsPort> clients, Optional<TlsPort> peers) {
                                 config.encryption().peers(),
                                 config.encryption(),
                                 selfSignedDirectory.resolve("peer"),
-                                hosts(
-                                        List.of(config.listenPeer()),
-                                        config.self().peerUrls()))));
+                                hosts(config.listenPeers(), config.self().peerUrls()))));
     }
 
     private static List<String> hosts(List<HostPortUrl> listening, List<String> urls) {
         return Stream.concat(
-                        listening.stream().map(HostPortUrl::host),
-                        urls.stream().map(url -> HostPort.parse(url).host()))
+                        listening.stream().map(HostPortUrl::toHostPort),
+                        urls.stream().map(HostPort::parse))
+                .map(HostPort::serverName)
                 .toList();
     }
 }

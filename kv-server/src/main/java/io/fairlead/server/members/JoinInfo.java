@@ -2,6 +2,7 @@ package io.fairlead.server.members;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.tls.TlsPort;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -11,8 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import javax.net.ssl.HttpsURLConnection;
 
 /**
  * The information that a joining member fetches from the cluster.
@@ -27,18 +26,17 @@ public record JoinInfo(long clusterId, Map<Long, List<String>> peerUrls) {
      * Tries the peer URLs in order until one responds. Blocks. If a request times out, they are retried for up to 30
      * seconds.
      *
-     * @param tlsConfigurer configures HTTPS connections before they connect
+     * @param tls the TLS settings for peers, if they use TLS
      * @throws IOException if no peer responds; the message lists each failure
      */
-    public static JoinInfo fetch(Collection<String> urls, Consumer<HttpsURLConnection> tlsConfigurer)
-            throws IOException {
+    public static JoinInfo fetch(Collection<String> urls, Optional<TlsPort> tls) throws IOException {
         long begun = System.nanoTime();
         while (true) {
             List<String> failures = new ArrayList<>();
             boolean anyTimedOut = false;
             for (String url : urls) {
                 try {
-                    return fetchFrom(url, tlsConfigurer);
+                    return fetchFrom(url, tls);
                 } catch (IOException | IllegalArgumentException e) {
                     failures.add(url + ": " + e);
                     anyTimedOut |= e instanceof SocketTimeoutException;
@@ -50,8 +48,8 @@ public record JoinInfo(long clusterId, Map<Long, List<String>> peerUrls) {
         }
     }
 
-    private static JoinInfo fetchFrom(String url, Consumer<HttpsURLConnection> tlsConfigurer) throws IOException {
-        PeerResponse response = PeerResponse.fetch(url + "/members", tlsConfigurer);
+    private static JoinInfo fetchFrom(String url, Optional<TlsPort> tls) throws IOException {
+        PeerResponse response = PeerResponse.fetch(List.of(url), "/members", tls);
         Map<Long, List<String>> members = new LinkedHashMap<>();
         JsonNode list = Json.MAPPER.readTree(response.body());
         if (!list.isArray()) {

@@ -10,6 +10,8 @@ import io.fairlead.raft.message.Member;
 import io.fairlead.raft.spi.Worker;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,30 @@ public final class LearnerPromoter implements RaftListener, AutoCloseable {
     /** Returns whether a learner is to be promoted automatically. */
     static boolean isAutoPromoted(Member learner) {
         return learner.priority() > 0;
+    }
+
+    /** Completes when this member no longer waits for its automatic promotion. */
+    public static CompletableFuture<Void> whenPromoted(RaftGroup<?> group) {
+        CompletableFuture<Void> promoted = new CompletableFuture<>();
+        Consumer<Configuration> check = configuration -> {
+            if (!configuration.learners().contains(group.memberId())
+                    || configuration
+                            .member(group.memberId())
+                            .filter(LearnerPromoter::isAutoPromoted)
+                            .isEmpty()) {
+                promoted.complete(null);
+            }
+        };
+        group.addListener(new RaftListener() {
+            @Override
+            public void onConfigurationChanged(Configuration configuration, long index, boolean committed) {
+                if (committed) {
+                    check.accept(configuration);
+                }
+            }
+        });
+        check.accept(group.configuration());
+        return promoted;
     }
 
     @Override

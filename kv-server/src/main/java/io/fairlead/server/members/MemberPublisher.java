@@ -13,6 +13,7 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.spi.Worker;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ public final class MemberPublisher {
     private final long runId;
     private final BiConsumer<Long, String> nameListener;
     private final FeatureLevelPoll poll;
+    private final CompletableFuture<Void> published = new CompletableFuture<>();
     private List<Long> polledMembers = List.of();
     private int ticksSincePoll;
     private boolean isRaising;
@@ -64,22 +66,27 @@ public final class MemberPublisher {
         this.runId = runId;
         this.nameListener = nameListener;
         poll = new FeatureLevelPoll(runId);
-        store.onMemberPublished(published -> worker.execute(() -> onPublished(published)));
+        store.onMemberPublished(request -> worker.execute(() -> onPublished(request)));
         worker.execute(() -> {
             store.namedMembers().forEach(member -> nameListener.accept(member.getID(), member.getName()));
             publishIfNeeded();
         });
     }
 
-    private void onPublished(PublishMemberRequest published) {
-        Member member = published.getMember();
+    /** Completes when this member has applied all that was committed before it started, and its own name and URLs. */
+    public CompletableFuture<Void> published() {
+        return published;
+    }
+
+    private void onPublished(PublishMemberRequest publication) {
+        Member member = publication.getMember();
         if (!member.getName().isEmpty()) {
             nameListener.accept(member.getID(), member.getName());
         }
-        if (published.getAsks() && member.getID() != self.getID()) {
+        if (publication.getAsks() && member.getID() != self.getID()) {
             publish(false);
         }
-        poll.add(published);
+        poll.add(publication);
         int level = Math.min(FeatureLevel.SUPPORTED, poll.lowest(memberIds()));
         if (level > store.featureLevel() && !isRaising) {
             isRaising = true;
@@ -102,6 +109,7 @@ public final class MemberPublisher {
                         publish(requestsRepublish);
                     } else {
                         LOG.info("member name and client URLs are already published: name={}", self.getName());
+                        published.complete(null);
                     }
                 },
                 this::publishIfNeeded);
@@ -146,11 +154,14 @@ public final class MemberPublisher {
                 .build();
         then(
                 propose(KvCommand.Kind.MEMBER_PUBLISH, request),
-                () -> LOG.info(
-                        "member name and client URLs published: name={} clients={} supported-feature-level={}",
-                        self.getName(),
-                        self.getClientURLsList(),
-                        FeatureLevel.SUPPORTED),
+                () -> {
+                    LOG.info(
+                            "member name and client URLs published: name={} clients={} supported-feature-level={}",
+                            self.getName(),
+                            self.getClientURLsList(),
+                            FeatureLevel.SUPPORTED);
+                    published.complete(null);
+                },
                 () -> publish(requestsRepublish));
     }
 

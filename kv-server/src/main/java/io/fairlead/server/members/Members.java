@@ -10,6 +10,7 @@ import io.fairlead.raft.OutcomeUnknownException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.message.Configuration;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.members.MemberException.Reason;
 import java.nio.ByteBuffer;
@@ -95,7 +96,7 @@ public final class Members {
                     return Member.newBuilder()
                             .setID(member.id())
                             .setName(own.getName())
-                            .addPeerURLs(scheme + member.address())
+                            .addAllPeerURLs(HostPort.urlsOf(member.address(), scheme.equals("https://")))
                             .addAllClientURLs(own.getClientURLsList())
                             .setIsLearner(configuration.learners().contains(member.id())
                                     && !LearnerPromoter.isAutoPromoted(member))

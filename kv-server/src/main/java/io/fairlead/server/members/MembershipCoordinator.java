@@ -1,5 +1,6 @@
 package io.fairlead.server.members;
 
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.PublishMemberRequest;
@@ -10,6 +11,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.FollowerStatus;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.members.MemberException.Reason;
 import java.nio.ByteBuffer;
@@ -17,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,32 +41,26 @@ public final class MembershipCoordinator {
     private static final Executor RETRY_EXECUTOR = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
     /** A learner must have replicated this fraction of the log before it can be promoted on request. */
     private static final double MIN_CATCH_UP_RATIO = 0.9;
+    /** A running learner always lacks the newest entries, which can be most of a short log. It gets this time for them. */
+    private static final long CATCH_UP_NANOS = 1_000_000_000;
 
     private final RaftGroup<KvResult> group;
     private final Members members;
     private final MembershipPolicy rules;
-    private final Function<String, Optional<String>> addressOf;
     private final LongSupplier ids;
     private final long timeoutNanos;
 
     /**
      * Creates the coordinator for {@code group}.
      *
-     * @param addressOf extracts the address from a peer URL; empty if the URL is invalid
      * @param ids supplies random member ids, so that an id is never reused
      * @param timeout how long a change may wait for a concurrent one
      */
     public MembershipCoordinator(
-            RaftGroup<KvResult> group,
-            Members members,
-            MembershipPolicy rules,
-            Function<String, Optional<String>> addressOf,
-            LongSupplier ids,
-            Duration timeout) {
+            RaftGroup<KvResult> group, Members members, MembershipPolicy rules, LongSupplier ids, Duration timeout) {
         this.group = group;
         this.members = members;
         this.rules = rules;
-        this.addressOf = addressOf;
         this.ids = ids;
         this.timeoutNanos = timeout.toNanos();
     }
@@ -88,6 +84,11 @@ public final class MembershipCoordinator {
                 return response.complete(done);
             }
             Throwable cause = Failures.unwrap(failure);
+            long elapsedNanos = System.nanoTime() - (deadlineNanos - timeoutNanos);
+            if (elapsedNanos < CATCH_UP_NANOS && isLearnerCatchingUp(change, cause)) {
+                RETRY_EXECUTOR.execute(() -> attempt(change, deadlineNanos, response));
+                return false;
+            }
             if (cause instanceof MemberException refused) {
                 return response.complete(Members.encode(refused.reason()));
             }
@@ -104,6 +105,16 @@ public final class MembershipCoordinator {
             }
             return response.completeExceptionally(cause);
         });
+    }
+
+    private boolean isLearnerCatchingUp(MemberChange change, Throwable cause) {
+        boolean isBehind = (cause instanceof MemberException rejected && rejected.reason() == Reason.LEARNER_BEHIND)
+                || (cause instanceof NotAcceptedException refused && refused.reason() == Refusal.NO_QUORUM);
+        return isBehind
+                && change.kind() == MemberChange.Kind.PROMOTE
+                && members.list().stream()
+                        .anyMatch(member -> member.getID() == change.member()
+                                && !member.getName().isEmpty());
     }
 
     private static boolean isTransient(Refusal reason) {
@@ -137,18 +148,34 @@ public final class MembershipCoordinator {
         return new Member(member.id(), address, member.incarnation(), member.priority());
     }
 
-    /** Validates the URLs and returns the address of the first. The others are aliases for it. */
+    /** Validates the URLs, and returns them as an address for the Raft configuration. */
     private String newAddress(List<String> urls, long member, Configuration current) {
         List<String> addresses = urls.stream()
-                .map(url -> addressOf.apply(url).orElseThrow(() -> new MemberException(Reason.BAD_URLS)))
+                .map(url -> HostPort.addressIn(url).orElseThrow(() -> new MemberException(Reason.BAD_URLS)))
+                .distinct()
+                .sorted()
                 .toList();
         if (addresses.isEmpty()) {
             throw new MemberException(Reason.BAD_URLS);
         }
-        if (current.members().stream().anyMatch(other -> other.id() != member && addresses.contains(other.address()))) {
+        if (current.members().stream()
+                .filter(other -> other.id() != member)
+                .flatMap(other -> Stream.of(other.address().split(",", -1)))
+                .anyMatch(addresses::contains)) {
             throw new MemberException(Reason.KNOWN_URLS);
         }
-        return addresses.get(0);
+        String address = String.join(",", addresses);
+        if (!canRecord(address, members.featureLevel())) {
+            LOG.warn(
+                    "membership change rejected: several peer URLs and Unix sockets require that all members are upgraded");
+            throw new MemberException(Reason.BAD_URLS);
+        }
+        return address;
+    }
+
+    /** Whether all members can parse an address. Earlier releases know only a single {@code host:port}. */
+    public static boolean canRecord(String address, int featureLevel) {
+        return featureLevel > FeatureLevel.INITIAL || !(address.contains(",") || address.contains("/"));
     }
 
     private CompletionStage<ByteBuffer> add(

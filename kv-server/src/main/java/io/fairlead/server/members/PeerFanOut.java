@@ -1,9 +1,11 @@
 package io.fairlead.server.members;
 
 import io.fairlead.kv.proto.Member;
+import io.fairlead.server.tls.TlsPort;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,8 +13,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import javax.net.ssl.HttpsURLConnection;
 
 /**
  * Sends the same HTTP request to the peer ports of all members, and collects the responses.
@@ -27,7 +27,7 @@ public final class PeerFanOut {
     private final Members members;
     private final long self;
     private final PeerHttpHandler localHandler;
-    private final Consumer<HttpsURLConnection> tlsConfigurer;
+    private final Optional<TlsPort> tls;
     private final ThreadPoolExecutor executor;
 
     /**
@@ -35,14 +35,13 @@ public final class PeerFanOut {
      *
      * @param self this member's id
      * @param localHandler this member's endpoints, which are called directly
-     * @param tlsConfigurer configures HTTPS connections before they connect
+     * @param tls the TLS settings for peers, if they use TLS
      */
-    public PeerFanOut(
-            Members members, long self, PeerHttpHandler localHandler, Consumer<HttpsURLConnection> tlsConfigurer) {
+    public PeerFanOut(Members members, long self, PeerHttpHandler localHandler, Optional<TlsPort> tls) {
         this.members = members;
         this.self = self;
         this.localHandler = localHandler;
-        this.tlsConfigurer = tlsConfigurer;
+        this.tls = tls;
         this.executor = new ThreadPoolExecutor(
                 MAX_THREADS,
                 MAX_THREADS,
@@ -91,7 +90,7 @@ public final class PeerFanOut {
         try {
             executor.execute(() -> {
                 try {
-                    response.complete(PeerResponse.fetch(member.getPeerURLs(0) + uri, tlsConfigurer)
+                    response.complete(PeerResponse.fetch(member.getPeerURLsList(), uri, tls)
                             .body());
                 } catch (IOException | RuntimeException e) {
                     response.completeExceptionally(e);

@@ -1,10 +1,11 @@
 package io.fairlead.server.members;
 
 import io.fairlead.server.common.Json;
+import io.fairlead.server.tls.TlsPort;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.function.Consumer;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Probes the other members while this member is not running.
@@ -16,21 +17,20 @@ public final class PeerHealthProbe {
     private final long self;
     private final long clusterId;
     private final Collection<String> urls;
-    private final Consumer<HttpsURLConnection> tlsConfigurer;
+    private final Optional<TlsPort> tls;
 
     /**
      * Creates a probe for the known peers.
      *
      * @param self this member's id
      * @param urls the peer URLs of the other members
-     * @param tlsConfigurer configures HTTPS connections before they connect
+     * @param tls the TLS settings for peers, if they use TLS
      */
-    public PeerHealthProbe(
-            long self, long clusterId, Collection<String> urls, Consumer<HttpsURLConnection> tlsConfigurer) {
+    public PeerHealthProbe(long self, long clusterId, Collection<String> urls, Optional<TlsPort> tls) {
         this.self = self;
         this.clusterId = clusterId;
         this.urls = urls;
-        this.tlsConfigurer = tlsConfigurer;
+        this.tls = tls;
     }
 
     /**
@@ -43,7 +43,7 @@ public final class PeerHealthProbe {
 
     private boolean followsOtherLeader(String url) {
         try {
-            PeerResponse response = PeerResponse.fetch(url + PeerHttpHandler.STATE, tlsConfigurer);
+            PeerResponse response = PeerResponse.fetch(List.of(url), PeerHttpHandler.STATE, tls);
             long leader = Long.parseUnsignedLong(
                     Json.MAPPER.readTree(response.body()).path("leader").asText("0"), 16);
             return response.clusterId() == clusterId && leader != 0 && leader != self;

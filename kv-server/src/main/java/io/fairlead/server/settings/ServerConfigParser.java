@@ -89,9 +89,6 @@ public final class ServerConfigParser {
         if (!state.equals("new") && !state.equals("existing")) {
             problems.add("--initial-cluster-state is '" + state + "', must be new or existing");
         }
-        if (peers.size() > 1) {
-            problems.add("--listen-peer-urls has " + peers.size() + " URLs, but only one is supported");
-        }
         int heartbeat = number(HEARTBEAT_INTERVAL, 1, Integer.MAX_VALUE);
         int election = number(ELECTION_TIMEOUT, 1, Integer.MAX_VALUE);
         if (election < 3L * heartbeat) {
@@ -118,8 +115,10 @@ public final class ServerConfigParser {
                 clientRules.listenMetrics().stream().map(HostPortUrl::of).toList(),
                 encryption,
                 problems);
+        List<HostPortUrl> listenPeers =
+                peers.stream().map(HostPortUrl::of).distinct().toList();
         if (!peers.isEmpty()) {
-            UrlSchemeValidator.checkPeers(HostPortUrl.of(peers.get(0)), members, encryption, problems);
+            UrlSchemeValidator.checkPeers(listenPeers, members, encryption, problems);
         }
         if (!problems.isEmpty()) {
             throw new StartException(String.join("; ", problems));
@@ -132,7 +131,7 @@ public final class ServerConfigParser {
                                 : values.text(DATA_DIR).replace("NAME", name)),
                 listenClients,
                 advertised,
-                HostPortUrl.of(peers.get(0)),
+                listenPeers.get(0),
                 members,
                 self,
                 ClusterMember.clusterId(members),
@@ -150,7 +149,8 @@ public final class ServerConfigParser {
                 registryRules,
                 OptionTable.OF_ADAPTERS.stream()
                         .filter(values::isSet)
-                        .collect(Collectors.toUnmodifiableMap(Option::label, values::text)));
+                        .collect(Collectors.toUnmodifiableMap(Option::label, values::text)),
+                listenPeers.subList(1, listenPeers.size()));
     }
 
     private RegistryRules registryRules() {
@@ -169,10 +169,8 @@ public final class ServerConfigParser {
         List<Integer> ports = AdapterModules.ALL.stream()
                 .flatMap(module -> module.clientPorts(values).stream())
                 .toList();
-        return clients.stream()
-                .map(HostPortUrl::of)
-                .flatMap(address ->
-                        ports.stream().map(port -> new HostPortUrl(address.host(), port, address.isSecure())));
+        List<HostPortUrl> addresses = clients.stream().map(HostPortUrl::of).toList();
+        return ports.stream().flatMap(port -> HostPortUrl.onHostsOf(addresses, port).stream());
     }
 
     private List<HostPort> urls(Option setting) {
@@ -227,8 +225,10 @@ public final class ServerConfigParser {
         }
         List<ClusterMember> members = new ArrayList<>();
         urlsByName.forEach((name, urls) -> members.add(ClusterMember.of(name, urls, token)));
-        long distinct = members.stream().map(ClusterMember::id).distinct().count();
-        if (distinct != members.size()) {
+        List<String> all = urlsByName.values().stream()
+                .flatMap(urls -> urls.stream().distinct())
+                .toList();
+        if (all.stream().distinct().count() != all.size()) {
             problems.add("--initial-cluster gives the same peer URL to several members: give each member its own URL");
         }
         return members;

@@ -37,7 +37,7 @@ public enum Setting implements Option {
             URLS,
             "http://localhost:2379",
             "URLs on which this member listens for clients (gRPC and HTTP). Use the host 0.0.0.0"
-                    + " for all interfaces, and https:// for TLS."),
+                    + " for all interfaces, https:// for TLS, and unix://PATH or unixs://PATH for a Unix socket."),
     ADVERTISE_CLIENT_URLS(
             OptionGroup.MEMBER,
             URLS,
@@ -60,7 +60,7 @@ public enum Setting implements Option {
             OptionGroup.MEMBER,
             URLS,
             "http://localhost:2380",
-            "URL on which this member listens for the other members (peers). Only one URL is supported."),
+            "URLs on which this member listens for the other members (peers). Either all or none must use TLS."),
     INITIAL_ADVERTISE_PEER_URLS(
             OptionGroup.BOOTSTRAP,
             URLS,
@@ -186,9 +186,9 @@ public enum Setting implements Option {
             OptionGroup.CLUSTER,
             SWITCH,
             "false",
-            "Do not use. Accepted for compatibility with etcd, but does not remove other members. With this option, a"
-                    + " member that is not the only voter refuses to start. To recover from permanent quorum loss, run"
-                    + " bin/force-new-cluster."),
+            "With bin/etcd, remove all other members and continue alone with this member's data, at every start. Writes"
+                    + " that only they had are lost. With bin/kv-server, a member that is not the only voter refuses"
+                    + " to start. To recover from permanent quorum loss, prefer bin/force-new-cluster."),
     QUOTA_BACKEND_BYTES(
             OptionGroup.STORAGE,
             NUMBER,

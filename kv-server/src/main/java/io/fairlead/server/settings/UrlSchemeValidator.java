@@ -1,6 +1,7 @@
 package io.fairlead.server.settings;
 
 import io.fairlead.server.ClusterMember;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.ServerConfig.HostPortUrl;
 import io.fairlead.server.tls.Encryption;
 import io.fairlead.server.tls.TlsRules;
@@ -33,7 +34,7 @@ final class UrlSchemeValidator {
         List<HostPortUrl> plain =
                 clients.stream().filter(endpoint -> !endpoint.isSecure()).toList();
         if (!secure.isEmpty() && !rules.canEncrypt()) {
-            problems.add("the client URL https://" + secure.get(0)
+            problems.add("the client URL " + secure.get(0).toHostPort().url()
                     + " needs a certificate: set --cert-file and --key-file, or generate a self-signed one"
                     + " with --auto-tls");
             if (metrics.stream().anyMatch(HostPortUrl::isSecure)) {
@@ -43,7 +44,8 @@ final class UrlSchemeValidator {
         Set<String> secureAddresses = new HashSet<>();
         secure.forEach(endpoint -> secureAddresses.add(endpoint.toString()));
         all.stream()
-                .filter(endpoint -> !endpoint.isSecure() && secureAddresses.contains(endpoint.toString()))
+                .filter(endpoint ->
+                        !endpoint.isSecure() && endpoint.port() != 0 && secureAddresses.contains(endpoint.toString()))
                 .findFirst()
                 .ifPresent(endpoint ->
                         problems.add(endpoint + " is listed with both http:// and https://: use one scheme per port"));
@@ -51,12 +53,12 @@ final class UrlSchemeValidator {
             LOG.warn("client TLS options have no effect: --listen-client-urls has no https:// URL");
         } else if (!plain.isEmpty() && rules.asksForCertificates()) {
             LOG.warn(
-                    "client certificates are not checked on a URL without TLS: http://{} accepts clients"
+                    "client certificates are not checked on a URL without TLS: {} accepts clients"
                             + " without a certificate",
-                    plain.get(0));
+                    plain.get(0).toHostPort().url());
         }
         plain.stream()
-                .filter(endpoint -> !isLoopback(endpoint.host()))
+                .filter(endpoint -> !endpoint.isUnixSocket() && !isLoopback(endpoint.host()))
                 .findFirst()
                 .ifPresent(endpoint -> LOG.warn(
                         "client traffic is not encrypted: it can be read and modified on the network at"
@@ -82,10 +84,15 @@ final class UrlSchemeValidator {
 
     /** Checks the peer URLs: either all members use TLS, or none does. */
     static void checkPeers(
-            HostPortUrl listening, List<ClusterMember> members, Encryption encryption, List<String> problems) {
+            List<HostPortUrl> addresses, List<ClusterMember> members, Encryption encryption, List<String> problems) {
         TlsRules rules = encryption.peers();
+        HostPort listening = addresses.get(0).toHostPort();
+        if (addresses.stream().anyMatch(address -> address.isSecure() != listening.isSecure())) {
+            problems.add(
+                    "--listen-peer-urls has URLs with and without TLS: use https:// for all peer URLs or for none");
+        }
         if (listening.isSecure() && !rules.canEncrypt()) {
-            problems.add("the peer URL https://" + listening
+            problems.add("the peer URL " + listening.url()
                     + " needs a certificate: set --peer-cert-file and --peer-key-file, or generate a"
                     + " self-signed one with --peer-auto-tls");
         } else if (!listening.isSecure() && isTlsConfigured(rules)) {
@@ -93,11 +100,9 @@ final class UrlSchemeValidator {
         }
         members.stream()
                 .flatMap(member -> member.peerUrls().stream())
-                .filter(url -> url.startsWith("https:") != listening.isSecure())
+                .filter(url -> HostPort.parse(url).isSecure() != listening.isSecure())
                 .findFirst()
-                .ifPresent(
-                        url -> problems.add("--listen-peer-urls is " + (listening.isSecure() ? "https://" : "http://")
-                                + listening + ", but a member has the peer URL " + url
-                                + ": use https:// for all peer URLs or for none"));
+                .ifPresent(url -> problems.add("--listen-peer-urls is " + listening.url()
+                        + ", but a member has the peer URL " + url + ": use https:// for all peer URLs or for none"));
     }
 }

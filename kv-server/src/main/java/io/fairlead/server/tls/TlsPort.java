@@ -7,24 +7,19 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
@@ -124,29 +119,13 @@ public final class TlsPort {
     }
 
     /** The context for outbound connections. The remote certificate must be valid for the requested host. */
-    SslContext clientContext() {
+    public SslContext clientContext() {
         return build(SslContextBuilder.forClient()
                 .keyManager(
                         rules.calling().areGiven() ? new ReloadingKeyManager(identity(rules.calling())) : keyManager)
                 .trustManager(
                         isSelfSigned ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0] : trustManager())
                 .endpointIdentificationAlgorithm(null));
-    }
-
-    /** Configures an HTTPS connection to a peer. The JDK calls the verifier only if its own host name check fails. */
-    public void secure(HttpsURLConnection connection) {
-        connection.setSSLSocketFactory(
-                ((JdkSslContext) clientContext()).context().getSocketFactory());
-        connection.setHostnameVerifier((host, session) -> isSelfSigned || isFor(host, session));
-    }
-
-    private static boolean isFor(String host, SSLSession session) {
-        try {
-            return session.getPeerCertificates()[0] instanceof X509Certificate certificate
-                    && SubjectAltNames.coversHost(certificate, host);
-        } catch (SSLPeerUnverifiedException e) {
-            return false;
-        }
     }
 
     private SslContext build(SslContextBuilder builder, String... protocols) {

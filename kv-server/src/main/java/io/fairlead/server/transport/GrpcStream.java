@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -354,7 +355,9 @@ final class GrpcStream implements Caller, RequestAdmission.Listener {
         if (origin != null) {
             return origin.address();
         }
-        String address = String.valueOf(connection.context().channel().remoteAddress());
+        String address = connection.context().channel().remoteAddress() instanceof InetSocketAddress remote
+                ? remote.toString()
+                : TrustedProxies.UNIX_SOCKET_CLIENT;
         return address.substring(address.indexOf('/') + 1); // Java writes a host before the slash, if it knows one.
     }
 

@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ final class PortListener implements Deployable {
     private final GrpcDispatcher grpc;
     private final Handler<HttpServerRequest> http;
     private final List<DedicatedPorts> dedicatedPorts;
+    private final boolean logsPorts;
     private final List<HttpServer> servers = new ArrayList<>();
 
     /** {@code http} handles all requests other than gRPC; {@code dedicatedPorts} have their own handlers. */
@@ -64,7 +66,9 @@ final class PortListener implements Deployable {
             TrustedProxies proxies,
             GrpcDispatcher grpc,
             Handler<HttpServerRequest> http,
-            List<DedicatedPorts> dedicatedPorts) {
+            List<DedicatedPorts> dedicatedPorts,
+            boolean logsPorts) {
+        this.logsPorts = logsPorts;
         this.addresses = addresses;
         this.rules = rules;
         this.tls = tls;
@@ -83,7 +87,7 @@ final class PortListener implements Deployable {
         }
         for (DedicatedPorts side : dedicatedPorts) {
             for (HostPortUrl address : side.addresses()) {
-                if (addresses.contains(address)) {
+                if (address.port() != 0 && addresses.contains(address)) {
                     continue; // The client port serves these too; two servers would alternate.
                 }
                 opened.add(listen(vertx, address, side.handler(), false));
@@ -106,7 +110,21 @@ final class PortListener implements Deployable {
                 .invalidRequestHandler(RequestHeads::rejectInvalid)
                 .requestHandler(new RequestHeads(grpc.memory().budget(), handler));
         servers.add(server);
-        return server.listen();
+        if (address.isUnixSocket()) {
+            return server.listen(SocketAddress.domainSocketAddress(address.host()));
+        }
+        if (address.port() != 0) {
+            return server.listen(address.port(), address.host());
+        }
+        // Vert.x gives all loops the same free port if they ask for the same negative one.
+        return server.listen(-servers.size(), address.host()).onSuccess(bound -> {
+            if (logsPorts) {
+                LOG.info(
+                        "listening on a port that the system chose: address={} serves={}",
+                        new HostPortUrl(address.host(), bound.actualPort()),
+                        servesGrpc ? "clients" : "metrics");
+            }
+        });
     }
 
     private void installGuards(ConnectionBase connection, HostPortUrl address) {
@@ -125,8 +143,6 @@ final class PortListener implements Deployable {
      */
     private HttpServerOptions options(HostPortUrl address) {
         HttpServerOptions options = new HttpServerOptions()
-                .setHost(address.host())
-                .setPort(address.port())
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true)
                 .setReusePort(false)

@@ -121,8 +121,15 @@ public final class TransportServer implements AutoCloseable {
             dedicatedPorts.add(new DedicatedPorts(ports.addresses(), browsers.protect(ports.handler())));
         }
         Future<String> opened = vertx.deployVerticle(
-                () -> server.add(
-                        new PortListener(addresses, rules, tls, proxies, grpcDispatcher, http, dedicatedPorts)),
+                () -> server.add(new PortListener(
+                        addresses,
+                        rules,
+                        tls,
+                        proxies,
+                        grpcDispatcher,
+                        http,
+                        dedicatedPorts,
+                        server.listeners.isEmpty())),
                 new DeploymentOptions().setInstances(loops));
         try {
             opened.toCompletionStage().toCompletableFuture().get(START_SECONDS, TimeUnit.SECONDS);

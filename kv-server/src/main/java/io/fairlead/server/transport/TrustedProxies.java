@@ -6,6 +6,7 @@ import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class TrustedProxies {
     /** Trusts no proxy. */
     public static final TrustedProxies NONE = new TrustedProxies(List.of());
+
+    /** The address of a client on a Unix socket, which has none. It is on this machine. */
+    static final String UNIX_SOCKET_CLIENT = "127.0.0.1:0";
 
     /** Set only on the connections of trusted proxies. */
     private static final AttributeKey<TrustedProxies> KEY = AttributeKey.valueOf("fairlead.trustedProxies");
@@ -70,7 +74,8 @@ public final class TrustedProxies {
 
     /** Applies the rule to an HTTP request. */
     public static Origin originOf(HttpServerRequest request) {
-        String peer = String.valueOf(request.remoteAddress());
+        SocketAddress remote = request.remoteAddress();
+        String peer = remote == null || remote.isDomainSocket() ? UNIX_SOCKET_CLIENT : remote.toString();
         return request.connection() instanceof ConnectionBase base
                 ? originOf(base.channel(), peer, request.headers()::getAll)
                 : new Origin(peer, false);

@@ -16,11 +16,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ final class Acceptor {
     /** The connections whose handshake has not succeeded, the oldest first. Guarded by itself. */
     private final Set<Channel> unidentified = new LinkedHashSet<>();
 
-    private @Nullable Channel server;
+    private final List<Channel> servers = new CopyOnWriteArrayList<>();
 
     Acceptor(Shared shared, Listener listener) {
         this.shared = shared;
@@ -57,16 +58,27 @@ final class Acceptor {
     }
 
     /**
-     * Starts to listen.
+     * Starts to listen on all addresses.
      *
-     * @return where
-     * @throws UncheckedIOException if the address cannot be used, saying which and why
+     * @return the addresses, with their actual ports
+     * @throws UncheckedIOException if an address cannot be used, saying which and why
      */
-    InetSocketAddress listen(EventLoopGroup loops) {
+    List<Address> listen(EventLoopGroup loops) {
+        try {
+            return Address.parseAll(shared.config().listenAddress()).stream()
+                    .map(address -> listen(loops, address))
+                    .toList();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Address listen(EventLoopGroup loops, Address address) {
         NettyTransportConfig config = shared.config();
         Acceptor self = this;
         ServerBootstrap bootstrap = new ServerBootstrap().group(loops);
-        shared.io().configure(bootstrap, config.deadPeerTimeout().toMillis());
+        shared.io().configure(bootstrap, address, config.deadPeerTimeout().toMillis());
         bootstrap
                 .childOption(Io.READ_SIZES, new AdaptiveRecvByteBufAllocator(1 << 10, 16 << 10, MAX_READ_BYTES))
                 .childHandler(new ChannelInitializer<Channel>() {
@@ -77,9 +89,11 @@ final class Acceptor {
                         channel.pipeline().addLast(new Inbound.Handler(shared, self));
                     }
                 });
-        Address address = Address.parse(config.listenAddress());
         ChannelFuture bound = bootstrap
-                .bind(new InetSocketAddress(address.host(), address.port()))
+                .bind(
+                        address.isUnixSocket()
+                                ? shared.io().unixSocket(address.host())
+                                : new InetSocketAddress(address.host(), address.port()))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             Throwable cause = bound.cause();
@@ -87,8 +101,8 @@ final class Acceptor {
                     "cannot listen for peers on " + address + ": " + inWords(cause),
                     cause instanceof IOException io ? io : new IOException(cause));
         }
-        server = bound.channel();
-        return (InetSocketAddress) server.localAddress();
+        servers.add(bound.channel());
+        return bound.channel().localAddress() instanceof InetSocketAddress local ? Address.of(local) : address;
     }
 
     private static String inWords(Throwable cause) {
@@ -220,9 +234,7 @@ final class Acceptor {
 
     /** Stops listening, and closes the connections of all peers. */
     void close() {
-        if (server != null) {
-            server.close();
-        }
+        servers.forEach(Channel::close);
         connections.values().forEach(Channel::close);
     }
 

@@ -1,15 +1,37 @@
 package io.fairlead.raft.netty;
 
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** A {@code host:port} as members write it; an IPv6 host stands in brackets. */
+/**
+ * A {@code host:port} as members write it, with an IPv6 host in brackets, or the {@code unix://PATH} of a Unix socket.
+ *
+ * @param host the host, or the path of a Unix socket
+ */
 record Address(String host, int port) {
+    private static final String UNIX_PREFIX = "unix://";
+    private static final int NO_PORT = -1;
+
+    /** Parses one or more addresses that are separated by commas. */
+    static List<Address> parseAll(String text) {
+        return Stream.of(text.split(",", -1)).map(Address::parse).toList();
+    }
+
+    static String format(List<Address> addresses) {
+        return addresses.stream().map(Address::toString).collect(Collectors.joining(","));
+    }
+
     /**
      * Reads what {@link #toString()} writes.
      *
      * @throws IllegalArgumentException if {@code text} is no address; the message says why
      */
     static Address parse(String text) {
+        if (text.startsWith(UNIX_PREFIX) && text.length() > UNIX_PREFIX.length()) {
+            return new Address(text.substring(UNIX_PREFIX.length()), NO_PORT);
+        }
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
             throw new IllegalArgumentException("'" + text + "' is not of the form host:port");
@@ -39,8 +61,23 @@ record Address(String host, int port) {
         return new Address(address.getAddress().getHostAddress(), address.getPort());
     }
 
+    boolean isUnixSocket() {
+        return port == NO_PORT;
+    }
+
+    /** The name that a certificate must have: for a socket file named {@code host:port} the host, for others localhost. */
+    String serverName() {
+        if (!isUnixSocket()) {
+            return host;
+        }
+        return host.matches("[^/:]+:[0-9]+") ? host.substring(0, host.indexOf(':')) : "localhost";
+    }
+
     @Override
     public String toString() {
+        if (isUnixSocket()) {
+            return UNIX_PREFIX + host;
+        }
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 }

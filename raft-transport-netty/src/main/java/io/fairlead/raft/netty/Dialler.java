@@ -23,6 +23,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,14 @@ final class Dialler extends ChannelInboundHandlerAdapter {
     void dial(int attempt) {
         Peer.Target target = link.peer().target(attempt);
         Address address = target.address();
+        if (address.isUnixSocket()) {
+            loop.execute(() -> {
+                if (!abandoned) {
+                    connect(shared.io().unixSocket(address.host()), address);
+                }
+            });
+            return;
+        }
         Future<InetSocketAddress> resolved = shared.resolver().resolve(address, target.attempt(), loop);
         resolved.addListener((Future<InetSocketAddress> done) -> {
             if (!done.isSuccess()) {
@@ -84,10 +93,10 @@ final class Dialler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void connect(InetSocketAddress target, Address asConfigured) {
+    private void connect(SocketAddress target, Address asConfigured) {
         NettyTransportConfig config = shared.config();
         Bootstrap bootstrap = new Bootstrap().group(loop);
-        shared.io().configure(bootstrap, config.deadPeerTimeout().toMillis());
+        shared.io().configure(bootstrap, asConfigured, config.deadPeerTimeout().toMillis());
         bootstrap
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         config.connectTimeout().toMillis())

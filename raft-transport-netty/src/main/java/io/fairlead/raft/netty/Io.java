@@ -9,12 +9,19 @@ import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.ThreadFactory;
 
 /** How sockets are driven: with epoll where there is one, else with the JDK's selectors. */
@@ -49,8 +56,17 @@ enum Io {
         return this == EPOLL ? new EpollEventLoopGroup(count, threads) : new NioEventLoopGroup(count, threads);
     }
 
+    /** The address of a Unix socket, in the type that this implementation requires. */
+    SocketAddress unixSocket(String path) {
+        return this == EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
+    }
+
     /** Prepares a connection to a peer. */
-    void configure(Bootstrap bootstrap, long deadPeerMillis) {
+    void configure(Bootstrap bootstrap, Address address, long deadPeerMillis) {
+        if (address.isUnixSocket()) {
+            bootstrap.channel(this == EPOLL ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class);
+            return;
+        }
         bootstrap.channel(channel).option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true);
         if (this == EPOLL) {
             int seconds = keepaliveSeconds(deadPeerMillis);
@@ -63,7 +79,12 @@ enum Io {
     }
 
     /** Prepares the accepting side. */
-    void configure(ServerBootstrap bootstrap, long deadPeerMillis) {
+    void configure(ServerBootstrap bootstrap, Address address, long deadPeerMillis) {
+        if (address.isUnixSocket()) {
+            bootstrap.channel(
+                    this == EPOLL ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class);
+            return;
+        }
         bootstrap
                 .channel(serverChannel)
                 .option(ChannelOption.SO_REUSEADDR, true)

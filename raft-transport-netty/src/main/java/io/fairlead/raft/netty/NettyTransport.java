@@ -8,7 +8,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -24,7 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Transport} that carries messages between members over TCP.
+ * A {@link Transport} that carries messages between members over TCP or Unix sockets.
+ *
+ * <p>An address is {@code host:port} or {@code unix://PATH}. A member may have several, separated by commas: it listens
+ * on all of its listen addresses, and its peers try its addresses in turn until one accepts the connection.
  *
  * <p>Each member opens one connection per {@linkplain Lane lane} (traffic class) to each other member. It sends only on
  * its outbound connections and receives only on inbound ones. Urgent messages never wait for entries, and entries never
@@ -47,9 +49,9 @@ public final class NettyTransport implements Transport {
     private final Counters counters = new Counters();
 
     /** Those that {@link #addPeer} named; guarded by this. */
-    private final Map<Long, Address> named = new HashMap<>();
+    private final Map<Long, List<Address>> named = new HashMap<>();
     /** Where others that are connected say that they are; written under this. */
-    private final Map<Long, Address> heardOf = new ConcurrentHashMap<>();
+    private final Map<Long, List<Address>> heardOf = new ConcurrentHashMap<>();
 
     /** Replaced, never changed; written under this. */
     private volatile Peer[] peers = NO_PEERS;
@@ -61,7 +63,7 @@ public final class NettyTransport implements Transport {
 
     /** What exists between start and close. */
     private record Running(
-            Shared shared, Acceptor acceptor, InetSocketAddress boundAddress, Map<EventLoop, SendQueue> sendQueues) {}
+            Shared shared, Acceptor acceptor, String boundAddress, Map<EventLoop, SendQueue> sendQueues) {}
 
     /**
      * Creates a transport, which is inactive until it is started.
@@ -93,9 +95,9 @@ public final class NettyTransport implements Transport {
         Resolver resolver = new Resolver("raft-resolve-" + Long.toUnsignedString(config.memberId()));
         Shared shared = new Shared(config, io, resolver, counters, new Episodes(), receiver);
         Acceptor acceptor = new Acceptor(shared, new Connections());
-        InetSocketAddress bound;
+        String bound;
         try {
-            bound = acceptor.listen(group); // Waits for an event loop, so nothing may be locked.
+            bound = Address.format(acceptor.listen(group)); // Waits for an event loop, so nothing may be locked.
         } catch (RuntimeException e) {
             resolver.close();
             throw e;
@@ -112,7 +114,7 @@ public final class NettyTransport implements Transport {
         LOG.info(
                 "listening for peers: member={} address={} io={} tls={}",
                 config.memberId(),
-                Address.of(bound),
+                bound,
                 io,
                 config.tls().isPresent());
     }
@@ -127,7 +129,7 @@ public final class NettyTransport implements Transport {
         if (now == null) {
             throw new IllegalStateException("the transport is not started");
         }
-        return Address.of(now.boundAddress).toString();
+        return now.boundAddress;
     }
 
     /** How many connections peers have made to this member. */
@@ -149,7 +151,7 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * {@inheritDoc} A call for this member itself is ignored. An address that is not of the form {@code host:port} is
+     * {@inheritDoc} A call for this member itself is ignored. An address that cannot be parsed is
      * logged as an error and ignored, because it may come from a replicated configuration and must not stop every
      * member that reads it.
      */
@@ -158,9 +160,9 @@ public final class NettyTransport implements Transport {
         if (memberId == config.memberId() || closed) {
             return;
         }
-        Address parsed;
+        List<Address> parsed;
         try {
-            parsed = Address.parse(address);
+            parsed = Address.parseAll(address);
         } catch (IllegalArgumentException e) {
             LOG.error("invalid peer address: peer={} cause={}", memberId, e.getMessage());
             return;
@@ -249,7 +251,7 @@ public final class NettyTransport implements Transport {
     }
 
     private synchronized @Nullable Peer findHeardOf(long memberId) {
-        Address address = heardOf.get(memberId);
+        List<Address> address = heardOf.get(memberId);
         if (address == null) {
             return null;
         }
@@ -257,7 +259,7 @@ public final class NettyTransport implements Transport {
         return peer == null ? connect(memberId, address) : peer;
     }
 
-    private synchronized @Nullable Peer connect(long memberId, Address address) {
+    private synchronized @Nullable Peer connect(long memberId, List<Address> address) {
         Running now = running;
         if (now == null) {
             return null;
@@ -348,7 +350,7 @@ public final class NettyTransport implements Transport {
                 hearOf(memberId, address);
                 Peer peer = find(memberId);
                 if (peer != null && running != null) {
-                    Address itself = heardOf.get(memberId);
+                    List<Address> itself = heardOf.getOrDefault(memberId, List.of());
                     peer.loop().execute(() -> peer.onHeardFrom(itself));
                 }
             }
@@ -359,7 +361,7 @@ public final class NettyTransport implements Transport {
                 return;
             }
             try {
-                heardOf.put(memberId, Address.parse(address));
+                heardOf.put(memberId, Address.parseAll(address));
             } catch (IllegalArgumentException e) {
                 LOG.debug("peer has no usable address: peer={} cause={}", memberId, e.getMessage());
             }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link NettyTransport}. Instances are immutable. The defaults suit three members in one region. */
@@ -26,7 +27,8 @@ public final class NettyTransportConfig {
      *
      * @param clusterId the cluster ID, which is the same on all members and differs from that of every other cluster
      * @param memberId the ID of this member; not 0
-     * @param listenAddress the address to listen on for peers, as {@code host:port}; port 0 selects a free port
+     * @param listenAddress the address to listen on for peers, as {@code host:port}; port 0 selects a free port. See
+     *     {@link NettyTransport} for Unix sockets and several addresses
      * @return a builder with these values and the defaults
      */
     public static Builder builder(long clusterId, long memberId, String listenAddress) {
@@ -54,7 +56,7 @@ public final class NettyTransportConfig {
      */
     public String advertisedAddress() {
         return values.advertisedAddress.isEmpty()
-                        && !ANY_ADDRESS.matcher(values.listenAddress).matches()
+                        && Stream.of(values.listenAddress.split(",", -1)).noneMatch(ANY_ADDRESS.asMatchPredicate())
                 ? values.listenAddress
                 : values.advertisedAddress;
     }
@@ -406,7 +408,7 @@ public final class NettyTransportConfig {
 
         private static void checkAddress(List<String> problems, String name, String address) {
             try {
-                Address.parse(address);
+                Address.parseAll(address);
             } catch (IllegalArgumentException e) {
                 problems.add(name + " " + e.getMessage());
             }

@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,12 +26,13 @@ final class Peer {
     private final EventLoop loop;
     private final Map<Lane, Link> links = new EnumMap<>(Lane.class);
     private final PeerCounters counters = new PeerCounters();
-    private Address address;
+    /** All addresses of the member, in the order in which they are tried. */
+    private List<Address> addresses;
     /** Where the member itself says that it is, if it says so. */
-    private @Nullable Address ownWord;
+    private List<Address> ownWord = List.of();
     /** Where it was said to be before, the latest first. */
-    private final Deque<Address> former = new ArrayDeque<>();
-    /** Where else it may be: all of these without {@link #address}. */
+    private final Deque<List<Address>> former = new ArrayDeque<>();
+    /** Where else it may be: all of these without {@link #addresses}. */
     private List<Address> elsewhere = List.of();
 
     private long failingSinceNanos;
@@ -40,10 +40,10 @@ final class Peer {
     private boolean warned;
     private volatile String problem = "";
 
-    Peer(Shared shared, long memberId, Address address, EventLoop loop, SendQueue sendQueue) {
+    Peer(Shared shared, long memberId, List<Address> addresses, EventLoop loop, SendQueue sendQueue) {
         this.shared = shared;
         this.memberId = memberId;
-        this.address = address;
+        this.addresses = addresses;
         this.loop = loop;
         shared.counters().peers.put(memberId, counters);
         for (Lane lane : Lane.values()) {
@@ -63,8 +63,8 @@ final class Peer {
         return loop;
     }
 
-    Address address() {
-        return address;
+    String address() {
+        return Address.format(addresses);
     }
 
     /** An address to dial, and the how manieth attempt there it is, from 0. */
@@ -76,21 +76,19 @@ final class Peer {
      */
     Target target(int attempt) {
         if (elsewhere.isEmpty()) {
-            return new Target(address, attempt);
+            return target(addresses, attempt);
         }
-        int turn = attempt / 2;
-        return attempt % 2 == 0
-                ? new Target(address, turn)
-                : new Target(elsewhere.get(turn % elsewhere.size()), turn / elsewhere.size());
+        return target(attempt % 2 == 0 ? addresses : elsewhere, attempt / 2);
+    }
+
+    private static Target target(List<Address> candidates, int turn) {
+        return new Target(candidates.get(turn % candidates.size()), turn / candidates.size());
     }
 
     private void lookElsewhere() {
-        Set<Address> all = new LinkedHashSet<>();
-        if (ownWord != null) {
-            all.add(ownWord);
-        }
-        all.addAll(former);
-        all.remove(address);
+        Set<Address> all = new LinkedHashSet<>(ownWord);
+        former.forEach(all::addAll);
+        addresses.forEach(all::remove);
         elsewhere = List.copyOf(all);
     }
 
@@ -111,16 +109,16 @@ final class Peer {
     }
 
     /** The member has moved. */
-    void moveTo(Address newAddress) {
+    void moveTo(List<Address> newAddresses) {
         assert loop.inEventLoop();
-        if (!newAddress.equals(address)) {
-            LOG.info("peer address changed: peer={} from={} to={}", memberId, address, newAddress);
-            former.remove(newAddress);
-            former.addFirst(address);
+        if (!newAddresses.equals(addresses)) {
+            LOG.info("peer address changed: peer={} from={} to={}", memberId, address(), Address.format(newAddresses));
+            former.remove(newAddresses);
+            former.addFirst(addresses);
             if (former.size() > MAX_FORMER) {
                 former.removeLast();
             }
-            address = newAddress;
+            addresses = newAddresses;
             lookElsewhere();
             links.values().forEach(Link::redial);
         }
@@ -129,9 +127,9 @@ final class Peer {
     /**
      * The member has just connected to this one, so it is likely to be reached now.
      *
-     * @param newOwnWord where it says that it is; null if it does not
+     * @param newOwnWord where it says that it is; empty if it does not
      */
-    void onHeardFrom(@Nullable Address newOwnWord) {
+    void onHeardFrom(List<Address> newOwnWord) {
         assert loop.inEventLoop();
         ownWord = newOwnWord;
         lookElsewhere();
@@ -146,7 +144,7 @@ final class Peer {
 
     /** Whoever answered there cannot be talked to. */
     void onObjection(String cause) {
-        problem = "at " + address + ": " + cause;
+        problem = "at " + address() + ": " + cause;
     }
 
     /** What has kept the last connection from being made, if somebody was there; empty if all is well. Any thread. */
@@ -164,12 +162,12 @@ final class Peer {
             LOG.info(
                     "peer reachable again: peer={} address={} lane={} after_ms={} attempts={}",
                     memberId,
-                    address,
+                    address(),
                     lane,
                     (System.nanoTime() - failingSinceNanos) / 1_000_000,
                     failures);
         } else {
-            LOG.debug("connected to peer: peer={} address={} lane={}", memberId, address, lane);
+            LOG.debug("connected to peer: peer={} address={} lane={}", memberId, address(), lane);
         }
         failures = 0;
         warned = false;
@@ -187,9 +185,9 @@ final class Peer {
         failures++;
         if (!warned && now - failingSinceNanos >= WARN_AFTER_NANOS) {
             warned = true;
-            LOG.warn("peer unreachable: peer={} address={} lane={} cause={}", memberId, address, lane, cause);
+            LOG.warn("peer unreachable: peer={} address={} lane={} cause={}", memberId, address(), lane, cause);
         } else {
-            LOG.debug("peer unreachable: peer={} address={} lane={} cause={}", memberId, address, lane, cause);
+            LOG.debug("peer unreachable: peer={} address={} lane={} cause={}", memberId, address(), lane, cause);
         }
         if (lostMessages) {
             shared.receiver().onUnreachable(memberId);

@@ -178,7 +178,7 @@ public final class Tls {
 
     /** Creates the TLS handler for an outbound connection. */
     SslHandler dialling(Channel channel, Address address) {
-        return client.newHandler(channel.alloc(), address.host(), address.port(), handshakes);
+        return client.newHandler(channel.alloc(), address.serverName(), address.port(), handshakes);
     }
 
     /** Creates the TLS handler for an inbound connection. */

@@ -9,7 +9,7 @@ import io.etcd.jetcd.kv.GetResponse;
 import io.fairlead.raft.Survivor;
 import io.fairlead.server.ProcessCluster;
 import io.fairlead.server.StartException;
-import io.fairlead.server.bootstrap.DataDirectory;
+import io.fairlead.server.bootstrap.ForcedRecovery;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -92,11 +92,11 @@ class DisasterTest {
             assertThat(Survivor.in(cluster.dataDirectory(2))).isEqualTo(before);
 
             assertThatExceptionOfType(StartException.class)
-                    .isThrownBy(() -> DataDirectory.requireSoleVoter(cluster.dataDirectory(2)))
+                    .isThrownBy(() -> ForcedRecovery.requireSoleVoter(cluster.dataDirectory(2)))
                     .withMessageContaining("bin/force-new-cluster " + survivor + " --lost ");
 
             assertThat(run(survivor, "--lost", lost, "--yes")).isZero();
-            DataDirectory.requireSoleVoter(cluster.dataDirectory(2));
+            ForcedRecovery.requireSoleVoter(cluster.dataDirectory(2));
             Survivor after = Survivor.in(cluster.dataDirectory(2));
             assertThat(out.toString()).contains("The new cluster ID is " + Long.toHexString(after.clusterId()) + ".");
             cluster.start(2, 2);

@@ -48,7 +48,7 @@ final class ConsulStatusRoutes {
     }
 
     private static String host(Member member) {
-        String host = member.getPeerURLsCount() == 0
+        String host = member.getPeerURLsCount() == 0 || member.getPeerURLs(0).startsWith("unix")
                 ? null
                 : URI.create(member.getPeerURLs(0)).getHost();
         return host == null ? "127.0.0.1" : host;
