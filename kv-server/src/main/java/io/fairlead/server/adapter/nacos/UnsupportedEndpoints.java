@@ -19,14 +19,14 @@ final class UnsupportedEndpoints {
     }
 
     private static final List<Reason> REASONS = List.of(
-            new Reason("(cs|ns|core)/(ops|operator)/log", "set the log level in the member's configuration"),
+            new Reason("(cs|ns|core)/(ops|operator)/log", "use --log-level"),
             new Reason("cs/ops", "there is no database and no local cache of documents"),
             new Reason("cs/capacity", "use quotas for key prefixes"),
             new Reason("cs/metrics", "metrics are not collected from clients"),
             new Reason("cs/communication|ns/(distro|raft)", "members do not use Nacos' internal protocols"),
             new Reason("core/cluster", "change the members with etcdctl member"),
             new Reason("core/ops", "there are no JRaft groups and no ID generators"),
-            new Reason("core/loader", "connections are not rebalanced on request"),
+            new Reason("core/loader", "connections are neither listed nor rebalanced"),
             new Reason("auth", "manage users, roles and grants with kvctl or /auth/v1"),
             new Reason("(console/)?server/(announcement|guide)", "Nacos' console is not included; use /ui"),
             new Reason("ai", "there is no MCP or agent registry"));

@@ -68,7 +68,8 @@ class NacosAdminTest {
                 .startsWith("GET /v3/admin/ai/mcp/list is not supported");
         assertThat(http.send("GET", "/v1/cs/capacity").body()).startsWith("GET /v1/cs/capacity is not supported");
 
-        assertThat(http.send("POST", "/v3/auth/user/list", "{}").json().has("header")).isTrue();
+        assertThat(http.send("POST", "/v3/auth/user/list", "{}").json().has("header"))
+                .isTrue();
         assertThat(http.send("GET", "/v2/keys").body()).doesNotContain("not supported");
     }
 
@@ -91,18 +92,29 @@ class NacosAdminTest {
         assertFails(404, 20004, "GET", CONFIG + "/beta" + id);
 
         String list = CONFIG + "/list?namespaceId=life&";
-        assertThat(data("GET", list + "dataId=a*&configTags=t&type=yaml&configDetail=*w*").findValuesAsText("groupName"))
+        assertThat(data("GET", list + "dataId=a*&configTags=t&type=yaml&configDetail=*w*")
+                        .findValuesAsText("groupName"))
                 .containsExactly("G");
-        for (String filter : List.of("dataId=a*&search=accurate", "groupName=H", "type=json", "configTags=u", "configDetail=one")) {
-            assertThat(data("GET", list + filter).path("totalCount").asInt(-1)).as(filter).isZero();
+        for (String filter :
+                List.of("dataId=a*&search=accurate", "groupName=H", "type=json", "configTags=u", "configDetail=one")) {
+            assertThat(data("GET", list + filter).path("totalCount").asInt(-1))
+                    .as(filter)
+                    .isZero();
         }
 
         String history = "/v3/admin/cs/history";
         assertThat(data("GET", history + "/list" + id).findValuesAsText("id")).containsExactly("4", "3", "2", "1");
-        assertThat(data("GET", history + "/previous" + id + "&id=" + document.path("id").asText()).path("content").asText())
+        assertThat(data(
+                                "GET",
+                                history + "/previous" + id + "&id="
+                                        + document.path("id").asText())
+                        .path("content")
+                        .asText())
                 .isEqualTo("one");
         JsonNode change = data("GET", "/v2/cs/history/detail" + id + "&nid=2");
-        assertThat(change.path("originalContent").asText() + change.path("updatedContent").asText()).isEqualTo("onetwo");
+        assertThat(change.path("originalContent").asText()
+                        + change.path("updatedContent").asText())
+                .isEqualTo("onetwo");
 
         data("PUT", CONFIG + "/metadata" + id + "&desc=limits");
         assertThat(data("GET", CONFIG + id).toString()).contains("\"desc\":\"limits\"", "\"content\":\"two\"");
@@ -114,7 +126,9 @@ class NacosAdminTest {
     void a_large_document_is_cloned_exported_and_imported() throws IOException {
         String content = "x".repeat(1_900_000);
         http.send("POST", CONFIG, "namespaceId=from&groupName=G&dataId=large&content=" + content);
-        String id = data("GET", CONFIG + "/list?namespaceId=from").at("/pageItems/0/id").asText();
+        String id = data("GET", CONFIG + "/list?namespaceId=from")
+                .at("/pageItems/0/id")
+                .asText();
         http.send("POST", CONFIG + "/clone?namespaceId=to", "[{\"configId\":" + id + ",\"targetGroupName\":\"H\"}]");
 
         byte[] zip;
@@ -122,7 +136,8 @@ class NacosAdminTest {
         try (InputStream in = export.toURL().openStream()) {
             zip = in.readAllBytes();
         }
-        assertThat(new ZipInputStream(new ByteArrayInputStream(zip)).getNextEntry()).isNotNull();
+        assertThat(new ZipInputStream(new ByteArrayInputStream(zip)).getNextEntry())
+                .isNotNull();
         String form = "--edge\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.zip\"\r\n\r\n"
                 + new String(zip, StandardCharsets.ISO_8859_1) + "\r\n--edge--\r\n";
         Answer imported = http.send(
@@ -133,7 +148,9 @@ class NacosAdminTest {
                 "multipart/form-data; boundary=edge");
 
         assertThat(imported.body()).contains("\"code\":0", "\"succCount\":1");
-        assertThat(data("GET", CONFIG + "?namespaceId=back&groupName=H&dataId=large").path("content").asText())
+        assertThat(data("GET", CONFIG + "?namespaceId=back&groupName=H&dataId=large")
+                        .path("content")
+                        .asText())
                 .hasSameSizeAs(content);
     }
 
@@ -149,10 +166,14 @@ class NacosAdminTest {
         data("PUT", path + "?namespaceId=other&namespaceName=Other");
         assertFails(404, 22001, "GET", path + "?namespaceId=other");
 
-        assertThat(data("GET", path + "/list").findValuesAsText("namespace")).startsWith("public").contains("dev");
+        assertThat(data("GET", path + "/list").findValuesAsText("namespace"))
+                .startsWith("public")
+                .contains("dev");
         assertThat(data("GET", path + "/check?namespaceId=dev").asInt()).isOne();
         data("DELETE", path + "?namespaceId=dev");
-        assertThat(data("GET", "/v3/console/core/namespace/exist?customNamespaceId=dev").asBoolean(true)).isFalse();
+        assertThat(data("GET", "/v3/console/core/namespace/exist?customNamespaceId=dev")
+                        .asBoolean(true))
+                .isFalse();
     }
 
     @Test
@@ -166,12 +187,15 @@ class NacosAdminTest {
         assertFails(400, 20002, "POST", "/v3/auth/permission?role=shop&resource=shop:*:*&action=w", root);
         assertFails(400, 20002, "DELETE", "/v3/auth/user?username=root", root);
         assertFails(403, 10001, "GET", "/v3/auth/user/list", Teams.as("ann"));
-        assertThat(data("GET", "/v3/auth/role/list", root).findValuesAsText("role")).containsExactly("shop", "ROLE_ADMIN");
+        assertThat(data("GET", "/v3/auth/role/list", root).findValuesAsText("role"))
+                .containsExactly("shop", "ROLE_ADMIN");
         assertThat(data("GET", "/v3/auth/permission/list?role=shop", root).findValuesAsText("resource"))
                 .containsExactly("shop:*:*");
 
         HttpTester other = AdapterSupport.http(kv.members().get(1));
-        eventually(() -> assertThat(other.send("GET", "/v1/core/cluster/self", "", Teams.as("ann")).status()).isEqualTo(200));
+        eventually(() -> assertThat(other.send("GET", "/v1/core/cluster/self", "", Teams.as("ann"))
+                        .status())
+                .isEqualTo(200));
         CompletableFuture<Answer> poll = CompletableFuture.supplyAsync(() -> other.send(
                 "POST",
                 "/v1/cs/configs/listener",
@@ -181,10 +205,14 @@ class NacosAdminTest {
                 "Long-Pulling-Timeout",
                 "50000"));
         String byAddress = "/v3/admin/cs/listener?ip=127.0.0.1&all=true";
-        eventually(() -> assertThat(data("GET", byAddress, root).path("listenersStatus")).hasSize(2));
-        assertThat(data("GET", byAddress, Teams.as("ann")).path("listenersStatus")).hasToString("{\"a+G+shop\":\"\"}");
-        assertThat(data("GET", byAddress + "&aggregation=false", root).path("listenersStatus")).isEmpty();
-        assertThat(send("GET", "/v1/cs/configs/listener?dataId=a&group=G&tenant=shop", Teams.as("ann")).body())
+        eventually(() ->
+                assertThat(data("GET", byAddress, root).path("listenersStatus")).hasSize(2));
+        assertThat(data("GET", byAddress, Teams.as("ann")).path("listenersStatus"))
+                .hasToString("{\"a+G+shop\":\"\"}");
+        assertThat(data("GET", byAddress + "&aggregation=false", root).path("listenersStatus"))
+                .isEmpty();
+        assertThat(send("GET", "/v1/cs/configs/listener?dataId=a&group=G&tenant=shop", Teams.as("ann"))
+                        .body())
                 .contains("\"lisentersGroupkeyStatus\":{\"127.0.0.1\":\"\"}");
         assertFails(403, 10001, "GET", CONFIG + "/listener?dataId=b&groupName=G&namespaceId=bank", Teams.as("ann"));
         data("POST", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&content=1", root);
@@ -192,7 +220,9 @@ class NacosAdminTest {
         assertThat(data("GET", byAddress, root).path("listenersStatus")).isEmpty();
 
         data("PUT", "/v3/auth/user?username=ann&newPassword=new", root);
-        assertThat(http.send("POST", "/v3/auth/user/login", "username=ann&password=new").status()).isEqualTo(200);
+        assertThat(http.send("POST", "/v3/auth/user/login", "username=ann&password=new")
+                        .status())
+                .isEqualTo(200);
         data("DELETE", "/v3/auth/permission?role=shop&resource=shop:*:*&action=r", root);
         assertFails(403, 10001, "GET", CONFIG + "?dataId=a&groupName=G&namespaceId=shop&username=ann&password=new");
         data("DELETE", "/v1/auth/roles?role=shop", root);
@@ -205,13 +235,18 @@ class NacosAdminTest {
     @Order(Order.DEFAULT + 2)
     void nodes_and_probes_follow_the_state_of_the_members() {
         List<String> probes = List.of(
-                "/actuator/health", "/v2/console/health/readiness", "/v3/console/health/readiness", "/v3/admin/core/state/readiness");
+                "/actuator/health",
+                "/v2/console/health/readiness",
+                "/v3/console/health/readiness",
+                "/v3/admin/core/state/readiness");
         probes.forEach(path -> assertThat(send("GET", path).status()).as(path).isEqualTo(200));
-        assertThat(data("GET", "/v1/core/cluster/nodes").findValuesAsText("state")).containsExactly("UP", "UP", "UP");
+        assertThat(data("GET", "/v1/core/cluster/nodes").findValuesAsText("state"))
+                .containsExactly("UP", "UP", "UP");
         assertFails(400, 23000, "GET", "/v2/core/cluster/node/list?state=asleep");
 
         kv.members().get(2).stop();
-        eventually(() -> assertThat(data("GET", "/v3/admin/core/cluster/node/list?state=down").findValuesAsText("address"))
+        eventually(() -> assertThat(data("GET", "/v3/admin/core/cluster/node/list?state=down")
+                        .findValuesAsText("address"))
                 .containsExactly(kv.members().get(2).endpoint().getAuthority()));
 
         kv.members().get(1).kill();
