@@ -67,7 +67,8 @@ nav:
       - Draining, weights and graceful shutdown: discovery/overrides.md
       - Self-preservation: discovery/self-preservation.md
       - Events and history: discovery/events.md
-      - DNS and xDS: discovery/dns-and-xds.md
+      - DNS: discovery/dns.md
+      - xDS: discovery/xds.md
       - Graceful shutdown example: examples/graceful-upgrade/README.md
   - Config center:
       - Publish and roll back: config/publishing.md

@@ -38,7 +38,7 @@ class ManualPagesTest {
             "docs/config/spring-boot.md",
             "docs/config/watching.md",
             "docs/deployment/bootstrapping.md",
-            "docs/discovery/dns-and-xds.md",
+            "docs/discovery/dns.md",
             "docs/discovery/events.md",
             "docs/discovery/lookup.md",
             "docs/discovery/overrides.md",
@@ -106,6 +106,20 @@ class ManualPagesTest {
                     .forEach(target -> broken.add(ROOT.relativize(page) + ": " + target));
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void every_protocol_page_has_the_same_four_sections() throws IOException {
+        List<Path> others = Stream.of("config/spring-boot.md", "discovery/dns.md", "discovery/xds.md")
+                .map(ROOT.resolve("docs")::resolve)
+                .toList();
+        for (Path page : pages()) {
+            if (others.contains(page) || (page.getParent().endsWith("compatibility") && !page.endsWith("integrations.md"))) {
+                assertThat(Files.readAllLines(page).stream().filter(line -> line.startsWith("## ")))
+                        .as(page.toString())
+                        .containsExactly("## Connect", "## Supported", "## Differences", "## Migration");
+            }
+        }
     }
 
     private static boolean leadsSomewhere(Path page, String target) {

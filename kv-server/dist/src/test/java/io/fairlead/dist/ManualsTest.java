@@ -144,7 +144,7 @@ class ManualsTest {
     @Test
     void dns_page_resolves_a_service() throws Exception {
         ManualShell.assumeInstalled("dig");
-        assertThat(printed("discovery/dns-and-xds.md")).contains("10.0.0.1\n", "8080 0a000001.addr.fairlead.");
+        assertThat(printed("discovery/dns.md")).contains("10.0.0.1\n", "8080 0a000001.addr.fairlead.");
     }
 
     @Test
