@@ -114,7 +114,8 @@ class ManualPagesTest {
                 .map(ROOT.resolve("docs")::resolve)
                 .toList();
         for (Path page : pages()) {
-            if (others.contains(page) || (page.getParent().endsWith("compatibility") && !page.endsWith("integrations.md"))) {
+            if (others.contains(page)
+                    || (page.getParent().endsWith("compatibility") && !page.endsWith("integrations.md"))) {
                 assertThat(Files.readAllLines(page).stream().filter(line -> line.startsWith("## ")))
                         .as(page.toString())
                         .containsExactly("## Connect", "## Supported", "## Differences", "## Migration");

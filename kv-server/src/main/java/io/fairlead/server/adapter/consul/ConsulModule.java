@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.consul;
 import io.fairlead.server.adapter.shared.Datacenter;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
+import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
@@ -55,6 +56,7 @@ public final class ConsulModule implements AdapterModule {
     @Override
     public void start(AdapterContext context) {
         ConsulRules rules = context.config().clients().consul();
+        context.routes().claimWithErrors(ConsulRoutes.ROOT, WebResponse::text);
         ConsulRouter routes = new ConsulRouter(
                 context.routes(),
                 Datacenter.name(context.options()),

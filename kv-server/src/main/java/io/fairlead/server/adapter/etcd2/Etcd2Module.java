@@ -2,6 +2,8 @@ package io.fairlead.server.adapter.etcd2;
 
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
+import io.fairlead.server.api.http.WebResponse;
+import io.fairlead.server.common.Json;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
@@ -39,9 +41,23 @@ public final class Etcd2Module implements AdapterModule {
 
     @Override
     public void start(AdapterContext context) {
-        if (context.config().clients().hasV2()) {
+        boolean isEnabled = context.config().clients().hasV2();
+        context.routes()
+                .claimWithErrors(
+                        "/v2",
+                        (status, message) -> error(
+                                status,
+                                isEnabled
+                                        ? message
+                                        : "the etcd v2 API is disabled; start the members with --enable-v2"));
+        if (isEnabled) {
             new KeysRoutes(context.replica(), context.metrics()).addTo(context.routes());
             context.replica().checkDirectWrites(NodeTree.DIRECTORY_MARKERS, new MarkerWriteCheck());
         }
+    }
+
+    /** The form that etcd has for errors outside {@code /v2/keys}. */
+    private static WebResponse error(int status, String message) {
+        return WebResponse.json(status, Json.MAPPER.createObjectNode().put("message", message) + "\n");
     }
 }

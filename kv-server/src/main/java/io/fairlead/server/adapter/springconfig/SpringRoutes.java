@@ -8,6 +8,7 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.limits.ResponseBuffer;
 import io.fairlead.server.replica.Replica;
@@ -45,10 +46,23 @@ final class SpringRoutes {
     }
 
     void addTo(WebRoutes routes) {
+        routes.claimWithErrors(ROOT, SpringRoutes::unsupported);
         for (String path :
                 List.of("/{application}/{profiles}", "/{application}/{profiles}/{label}", "/{file}", "/{resource*}")) {
             routes.add("GET", ROOT + path, ConfigErrors.withErrorMapping(this::get));
         }
+    }
+
+    /** Has the fields of Spring Boot's error responses. */
+    private static WebResponse unsupported(int status, String message) {
+        return WebResponse.json(
+                status,
+                Json.MAPPER
+                                .createObjectNode()
+                                .put("status", status)
+                                .put("error", status == 404 ? "Not Found" : "Method Not Allowed")
+                                .put("message", message)
+                        + "\n");
     }
 
     private CompletionStage<WebResponse> get(WebRequest request) {

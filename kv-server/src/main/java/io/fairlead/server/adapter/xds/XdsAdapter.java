@@ -241,13 +241,27 @@ public final class XdsAdapter {
                             stateOfTheWorld.getTypeUrl(),
                             stateOfTheWorld.getErrorDetail(),
                             one -> one.update(stateOfTheWorld));
+                    if (needsTypeError(stateOfTheWorld.getTypeUrl(), stateOfTheWorld.getResponseNonce())) {
+                        responses.send(UnsupportedTypes.respond(stateOfTheWorld));
+                    }
                 } else if (request instanceof Xds.DeltaDiscoveryRequest delta) {
                     update(delta.getNode(), delta.getTypeUrl(), delta.getErrorDetail(), one -> one.update(delta));
+                    if (needsTypeError(delta.getTypeUrl(), delta.getResponseNonce())) {
+                        responses.send(UnsupportedTypes.respond(delta));
+                    }
                 }
                 refresh();
             } catch (LimitExceededException e) {
                 fail(e);
             }
+        }
+
+        /** A request with a nonce acknowledges the error, and a client that does not read gets no further ones. */
+        private boolean needsTypeError(String type, String nonce) {
+            return onlyType.isEmpty()
+                    && !TYPES.contains(type)
+                    && nonce.isEmpty()
+                    && !XdsLimits.UNREAD.isExceededBy(responses.waitingBytes());
         }
 
         private void update(

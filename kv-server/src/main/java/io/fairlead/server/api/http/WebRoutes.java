@@ -3,6 +3,7 @@ package io.fairlead.server.api.http;
 import io.fairlead.server.replica.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> filled before the first request; read by any.
  */
 public final class WebRoutes {
+    private static final int MAX_QUOTED_PATH_LENGTH = 512;
+
     private final List<Route> routes;
     private final Map<Integer, List<SegmentRoute>> bySegmentCount;
     private final List<WildcardRoute> wildcardRoutes;
@@ -148,6 +152,22 @@ public final class WebRoutes {
         return this;
     }
 
+    /**
+     * Claims a path for a protocol that has one message for all that it does not support.
+     *
+     * @param form makes the protocol's error response from a status, 404 or 405, and the message
+     */
+    public WebRoutes claimWithErrors(String prefix, BiFunction<Integer, String, WebResponse> form) {
+        return claim(prefix, (method, path, allowed) -> {
+            String quoted = path.substring(0, Math.min(path.length(), MAX_QUOTED_PATH_LENGTH));
+            String message = method + " " + quoted + " is not supported";
+            String methods = String.join(", ", allowed);
+            return allowed.isEmpty()
+                    ? form.apply(404, message)
+                    : form.apply(405, message + "; this path has " + methods).withHeader("allow", methods);
+        });
+    }
+
     /** Returns the response of the protocol that has claimed a path, for a request that matches no route. */
     public Optional<WebResponse> missing(String method, String path) {
         return claimOf(path).map(claim -> claim.getValue().respond(method, path, methods(path)));
@@ -156,7 +176,7 @@ public final class WebRoutes {
     private Optional<Map.Entry<String, MissingRoute>> claimOf(String path) {
         return claimedPrefixes.entrySet().stream()
                 .filter(claim -> (path + "/").startsWith(claim.getKey() + "/"))
-                .findFirst();
+                .max(Comparator.comparingInt(claim -> claim.getKey().length()));
     }
 
     /**

@@ -24,6 +24,7 @@ import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DeltaDiscover
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryResponse;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
 import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.Resource;
+import io.grpc.xds.shaded.io.envoyproxy.envoy.service.discovery.v3.ResourceError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(240)
 class XdsAdapterTest {
     private static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
+    private static final String SECRETS = "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret";
     private static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
 
     /** The service that is looked for is the cluster itself: each answer says which member has given it. */
@@ -211,6 +213,39 @@ class XdsAdapterTest {
             DeltaDiscoveryResponse news = second.next();
             assertThat(news.getResourcesList()).extracting(Resource::getName).containsExactly("comes");
             assertThat(news.getRemovedResourcesList()).containsExactly("goes");
+
+            second.send(DeltaDiscoveryRequest.newBuilder()
+                    .setTypeUrl(SECRETS)
+                    .addResourceNamesSubscribe("cert")
+                    .build());
+            DeltaDiscoveryResponse refusal = second.next();
+            assertUnimplemented(refusal.getResourceErrorsList());
+            second.send(DeltaDiscoveryRequest.newBuilder()
+                    .setTypeUrl(SECRETS)
+                    .setResponseNonce(refusal.getNonce())
+                    .build());
+            AdapterSupport.register(http, "later", "a", "'host':'192.0.2.1'");
+            assertThat(second.next().getTypeUrl())
+                    .as("an acknowledgement gets no response")
+                    .isEqualTo(CLUSTERS);
         }
+    }
+
+    @Test
+    void a_request_for_an_unsupported_type_gets_a_resource_error() throws Exception {
+        try (TestMember member = new TestMember();
+                var stream = member.stream(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod())) {
+            stream.send(DiscoveryRequest.newBuilder()
+                    .setTypeUrl(SECRETS)
+                    .addResourceNames("cert")
+                    .build());
+            assertUnimplemented(stream.next().getResourceErrorsList());
+        }
+    }
+
+    private static void assertUnimplemented(List<ResourceError> errors) {
+        assertThat(errors).hasSize(1);
+        assertThat(errors.get(0).getResourceName().getName()).isEqualTo("cert");
+        assertThat(errors.get(0).getErrorDetail().getCode()).isEqualTo(io.grpc.Status.Code.UNIMPLEMENTED.value());
     }
 }
