@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ public final class Quota implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** How long after a defragmentation the alarm is not cleared automatically. */
+    private static final long DISARM_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 4;
     /** What a write takes in addition to its own bytes, as etcd estimates it. */
     private static final int RECORD_BYTES = 256;
@@ -66,6 +70,7 @@ public final class Quota implements AutoCloseable {
     private final @Nullable QuotaCompaction compaction;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicInteger alarmKeepers = new AtomicInteger();
     private final AtomicBoolean isCheckRequested = new AtomicBoolean();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private volatile long checkAtBytes;
@@ -177,7 +182,16 @@ public final class Quota implements AutoCloseable {
      * leader, and that reads which began before the compaction have ended.
      */
     public CompletionStage<Void> reclaimSpace() {
-        return QuotaCompaction.reclaim(group, store).thenRun(this::requestCheck);
+        keepAlarm();
+        return QuotaCompaction.reclaim(group, store).thenRun(this::keepAlarm);
+    }
+
+    /** The next step in etcd's runbook disarms the alarm, and scripts expect it in the response. */
+    private void keepAlarm() {
+        if (compaction == null) {
+            alarmKeepers.incrementAndGet();
+            worker.execute(() -> worker.schedule(DISARM_NANOS, alarmKeepers::decrementAndGet));
+        }
     }
 
     private void requestCheck() {
@@ -194,7 +208,7 @@ public final class Quota implements AutoCloseable {
             long now = store.dbSizeInUseBytes();
             used.set(now);
             checkAtBytes = now + limit / CHECKS_PER_QUOTA;
-            long missing = alarm.update(now);
+            long missing = alarmKeepers.get() > 0 ? 0 : alarm.update(now);
             if (compaction != null) {
                 freeSpace(compaction, now, missing);
             } else if (now >= limit * CROWDED || alarm.isRaised()) {
