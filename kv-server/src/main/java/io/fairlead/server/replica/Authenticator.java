@@ -1,6 +1,7 @@
 package io.fairlead.server.replica;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
@@ -11,12 +12,16 @@ import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.AuthLimits;
 import io.fairlead.server.auth.NoTokenException;
 import io.fairlead.server.auth.PasswordHasher;
+import io.fairlead.server.auth.SaslSecrets;
 import io.fairlead.server.auth.Tokens;
+import io.fairlead.server.common.Internal;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +31,13 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any; nothing blocks. Stages may complete on a thread of the {@link PasswordHasher}.
  */
 public final class Authenticator {
+    private static final long SASL_THROTTLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final Replica replica;
     private final Tokens tokens;
     private final PasswordHasher passwords;
+    private volatile boolean storesSaslSecrets;
+    private volatile @Nullable Long saslFailureNanos;
 
     private record Candidate(User user, AuthState state, boolean isApiToken) {}
 
@@ -51,17 +60,68 @@ public final class Authenticator {
      *     {@link RejectedExecutionException} if the host's queue is full, or with a {@link ReplicaException}
      */
     public CompletionStage<String> authenticate(Caller caller, String name, String password) {
-        // A login brings credentials, so the anonymous role of its protocol does not apply.
-        Caller named = new ForwardingCaller(caller) {
+        Caller named = withoutAnonymousRole(caller);
+        CompletionStage<Login> login = AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())
+                ? replica.auditLogin(named, "", "", refuse(named))
+                : replica.auditLogin(named, name, password, check(named, name, password));
+        return login.thenApply(Login::token);
+    }
+
+    /** A login brings credentials, so the anonymous role of its protocol does not apply. */
+    private static Caller withoutAnonymousRole(Caller caller) {
+        return new ForwardingCaller(caller) {
             @Override
             public @Nullable Protocol protocol() {
                 return null;
             }
         };
-        CompletionStage<Login> login = AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())
-                ? replica.auditLogin(named, "", "", refuse(named))
-                : replica.auditLogin(named, name, password, check(named, name, password));
-        return login.thenApply(Login::token);
+    }
+
+    /** Makes this member store a {@linkplain SaslSecrets SASL secret} with each password that is set through it. */
+    @Internal
+    public void storeSaslSecrets() {
+        storesSaslSecrets = true;
+    }
+
+    /** {@return the SASL secret to store with a new password; empty if none is stored} */
+    @Internal
+    public ByteString saslSecret(String name, String password, ByteString bcryptHash) {
+        return storesSaslSecrets && replica.featureLevel() >= FeatureLevel.ZOOKEEPER_SECURITY
+                ? SaslSecrets.create(name, password, bcryptHash)
+                : ByteString.EMPTY;
+    }
+
+    /**
+     * Checks a SASL response, also while authentication is disabled. The check is cheap, so for a minute after a failure
+     * each attempt first waits for a bcrypt hash: guessing is then no faster than with passwords.
+     *
+     * @param isProved whether the client has shown that it knows a secret
+     * @return a stage with a token, which is empty while authentication is disabled; it fails like {@link #authenticate}
+     */
+    @Internal
+    public CompletionStage<String> authenticateSasl(Caller caller, String name, Predicate<ByteString> isProved) {
+        Caller named = withoutAnonymousRole(caller);
+        Long failedAt = saslFailureNanos;
+        CompletionStage<?> delay = failedAt != null && replica.nanoTime() - failedAt < SASL_THROTTLE_NANOS
+                ? passwords.verify(hostOf(caller), caller::hasGivenUp, "", ByteString.EMPTY)
+                : CompletableFuture.completedFuture(true);
+        CompletionStage<Login> login = delay.thenCompose(any -> replica.read(
+                named,
+                Need.NOTHING,
+                Freshness.LINEARIZABLE,
+                Length.SHORT,
+                store -> checkSasl(store.accounts(), name, isProved)));
+        return replica.auditLogin(named, name, "", login).thenApply(Login::token);
+    }
+
+    private Login checkSasl(Accounts accounts, String name, Predicate<ByteString> isProved) {
+        AuthState state = accounts.state();
+        User user = accounts.user(name);
+        if (user == null || SaslSecrets.of(user).filter(isProved).isEmpty()) {
+            saslFailureNanos = replica.nanoTime();
+            throw new AuthException(KvError.AUTH_FAILED);
+        }
+        return new Login(name, state.getEnabled() ? issueToken(new Candidate(user, state, false), true) : "");
     }
 
     /** Fails at once, because the memory of a waiting request is not available to other clients. */

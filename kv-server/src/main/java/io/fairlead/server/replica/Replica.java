@@ -34,6 +34,8 @@ import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftStatus;
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.FollowerStatus;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.Tokens;
 import io.fairlead.server.common.Failures;
@@ -96,6 +98,7 @@ public final class Replica implements AutoCloseable {
     private final AuditRecorder auditRecorder;
     private final Clock clock;
     private final int maxRequestBytes;
+    private volatile int maxTreeRequestBytes;
     private final SlowCalls slowCalls;
     private final ReadExecutor readExecutor = new ReadExecutor(READER_THREADS);
     private final AtomicLong requestIds = new AtomicLong();
@@ -300,6 +303,7 @@ public final class Replica implements AutoCloseable {
 
     boolean isTooLarge(MessageLite write) {
         return write.getSerializedSize() > maxRequestBytes
+                && !(write instanceof TreeRequest && write.getSerializedSize() <= maxTreeRequestBytes)
                 && write.getSerializedSize() > documentSizes().limitOf(write);
     }
 
@@ -866,6 +870,24 @@ public final class Replica implements AutoCloseable {
     @Internal
     public StaleReads staleReads() {
         return staleReads;
+    }
+
+    /** {@return the voters and learners of the cluster} */
+    @Internal
+    public Configuration configuration() {
+        return group.configuration();
+    }
+
+    /** {@return the replication progress of the other members; empty if this member is not the leader} */
+    @Internal
+    public CompletionStage<List<FollowerStatus>> followers() {
+        return group.followers();
+    }
+
+    /** Accepts writes to the ZooKeeper tree of up to {@code bytes}, even if {@link #maxRequestBytes} is lower. */
+    @Internal
+    public void allowTreeRequests(int bytes) {
+        maxTreeRequestBytes = bytes;
     }
 
     /** The time since this member last heard from a leader; zero on the leader. */

@@ -249,7 +249,7 @@ class FullStoreTest {
                                 assertThat(http.send("GET", path).body()).contains(type.name()));
                 assertThat(grpcHealth(calls, "etcdserverpb.KV")).isEqualTo(ServingStatus.NOT_SERVING);
                 assertThat(ask(member, "isro")).isEqualTo("ro");
-                assertThat(ask(member, "srvr")).contains("Mode: leader\n", "Alarm: " + type);
+                assertThat(ask(member, "srvr")).contains("Mode: standalone\n", "Alarm: " + type);
                 assertThat(ask(member, "mntr"))
                         .contains(type == AlarmType.NOSPACE ? "zk_alarm_nospace\t1" : "zk_alarm_corrupt\t1");
 

@@ -102,9 +102,9 @@ public final class AuthExecutor {
         return switch (request.getChangeCase()) {
             case ENABLE -> enable(request.getEnable().getTokenKey());
             case DISABLE -> disable();
-            case ADD_USER -> add(request.getAddUser());
+            case ADD_USER -> add(request.getAddUser(), request.getSaslSecret());
             case DELETE_USER -> deleteUser(request.getDeleteUser().getName());
-            case CHANGE_PASSWORD -> changePassword(request.getChangePassword());
+            case CHANGE_PASSWORD -> changePassword(request.getChangePassword(), request.getSaslSecret());
             case GRANT_ROLE ->
                 grantRole(
                         request.getGrantRole().getUser(), request.getGrantRole().getRole());
@@ -147,14 +147,14 @@ public final class AuthExecutor {
         return true;
     }
 
-    private boolean add(AuthUserAddRequest request) {
+    private boolean add(AuthUserAddRequest request, ByteString saslSecret) {
         requireName(request.getName(), KvError.USER_EMPTY);
         if (accounts.user(request.getName()) != null) {
             throw new Refused(KvError.USER_EXISTS);
         }
         User.Builder user = User.newBuilder().setName(request.getNameBytes()).setOptions(request.getOptions());
         if (!request.getOptions().getNoPassword()) {
-            user.setPassword(password(request.getHashedPassword()));
+            user.setPassword(password(request.getHashedPassword())).setSaslSecret(saslSecret);
         }
         put(user.build());
         return true;
@@ -264,7 +264,7 @@ public final class AuthExecutor {
         return user;
     }
 
-    private boolean changePassword(AuthUserChangePasswordRequest request) {
+    private boolean changePassword(AuthUserChangePasswordRequest request, ByteString saslSecret) {
         User user = user(request.getName());
         if (Accounts.isSpecial(user)) {
             throw invalid("this name stands for an API token or for anonymous callers, which have no password");
@@ -272,6 +272,7 @@ public final class AuthExecutor {
         if (!user.getOptions().getNoPassword()) {
             put(user.toBuilder()
                     .setPassword(password(request.getHashedPassword()))
+                    .setSaslSecret(saslSecret)
                     .build());
         }
         return true;

@@ -19,8 +19,8 @@ public enum DefaultLimit {
     INSTANCE_LOADS("prefix/@sys/registry/loads/", "item=64KiB keys=2000000 bytes=256MiB"),
     /** The headers and bodies of the health checks of instances. */
     INSTANCE_SECRETS("prefix/@sys/registry/secrets/", "item=128KiB keys=2000000 bytes=256MiB"),
-    /** ZooKeeper nodes. One may have the 1 MiB of a ZooKeeper request, plus its ACL. */
-    ZNODES("prefix/@sys/zookeeper/tree", "item=1152KiB keys=2000000 bytes=512MiB"),
+    /** ZooKeeper nodes. One may have the largest ZooKeeper request that a member can be set to accept, plus its ACL. */
+    ZNODES("prefix/@sys/zookeeper/tree", "item=17MiB keys=2000000 bytes=512MiB"),
     /** The child counts of ZooKeeper nodes. Only direct writes are checked; otherwise the nodes bound them. */
     ZNODE_CHILD_COUNTS("prefix/@sys/zookeeper/children", "item=64KiB keys=2000000 bytes=128MiB"),
     /** ZooKeeper sessions. */

@@ -25,6 +25,7 @@ public final class TreeException extends RuntimeException {
         AUTH_FAILED(-115),
         SESSION_MOVED(-118),
         NO_WATCHER(-121),
+        RECONFIG_DISABLED(-123),
         QUOTA_EXCEEDED(-125);
 
         private final int code;

@@ -302,6 +302,7 @@ final class AuthService {
         }
         proposeWithHashedPassword(
                 caller,
+                request.getName(),
                 request.getPassword(),
                 hashed -> ChangeAuthRequest.newBuilder().setAddUser(user.setHashedPassword(hashed)),
                 reply);
@@ -315,6 +316,7 @@ final class AuthService {
         }
         proposeWithHashedPassword(
                 caller,
+                request.getName(),
                 request.getPassword(),
                 hashed -> ChangeAuthRequest.newBuilder().setChangePassword(user.setHashedPassword(hashed)),
                 reply);
@@ -322,7 +324,11 @@ final class AuthService {
 
     /** Hashes a password and proposes the change. Hashing is expensive, so the caller is authorized first. */
     private void proposeWithHashedPassword(
-            Caller caller, String password, Function<String, ChangeAuthRequest.Builder> change, Reply reply) {
+            Caller caller,
+            String name,
+            String password,
+            Function<String, ChangeAuthRequest.Builder> change,
+            Reply reply) {
         if (StoreLimits.PASSWORD_BYTES.isExceededBy(password.getBytes(StandardCharsets.UTF_8).length)) {
             reply.fail(LONG_PASSWORD);
             return;
@@ -334,6 +340,7 @@ final class AuthService {
                                 caller,
                                 KvCommand.Kind.AUTH,
                                 change.apply(Base64.getEncoder().encodeToString(hashed.toByteArray()))
+                                        .setSaslSecret(authenticator.saslSecret(name, password, hashed))
                                         .build())),
                 reply);
     }

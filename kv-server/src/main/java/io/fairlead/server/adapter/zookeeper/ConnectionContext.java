@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 /** State shared by all ZooKeeper connections of this member. */
 record ConnectionContext(
         Replica replica,
-
+        ZooKeeperOptions options,
         Executor loop,
         TreeCache treeCache,
         SessionTracker sessions,

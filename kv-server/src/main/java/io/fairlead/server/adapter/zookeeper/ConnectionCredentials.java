@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TreeWrite;
 import io.fairlead.kv.proto.ZnodeAcl;
@@ -18,6 +19,7 @@ import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ForwardingCaller;
 import io.fairlead.server.replica.Owner;
@@ -42,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identities of a connection. ACLs are checked against its {@link AclIdentities}. For the store, it is the user
- * whose password or API token is in the last of its valid digest credentials.
+ * whose password or API token is in the last of its valid digest or SASL credentials.
  *
  * <p><b>Threads:</b> the adapter's event loop; any for {@link Caller}'s methods.
  */
@@ -52,11 +54,12 @@ final class ConnectionCredentials implements Caller {
     private final Replica replica;
     private final SessionOwners owners;
     private final BasicAuthenticator authenticator;
+    private final Authenticator saslAuthenticator;
     private final Channel channel;
     private final String address;
     private final Supplier<String> commonName;
     private final AclIdentities identities;
-    private volatile @Nullable Digest accepted;
+    private volatile @Nullable Proof accepted;
 
     /** Null without a token. An owner outlives the login token, as a session must. */
     private volatile @Nullable Caller authenticated;
@@ -65,18 +68,28 @@ final class ConnectionCredentials implements Caller {
 
     private volatile boolean hasFailedLogin;
 
-    private record Digest(String name, String password) {
+    /** What a client has sent to log in. It is checked again when authentication is enabled or disabled. */
+    private sealed interface Proof {}
+
+    private record Sasl(DigestMd5 response) implements Proof {}
+
+    private record Digest(String name, String password) implements Proof {
         String header() {
             return BasicAuthenticator.basicHeader(name + ":" + password);
         }
     }
 
     ConnectionCredentials(
-            SessionOwners owners, BasicAuthenticator authenticator, Channel channel, Supplier<String> commonName) {
+            SessionOwners owners,
+            BasicAuthenticator authenticator,
+            Authenticator saslAuthenticator,
+            Channel channel,
+            Supplier<String> commonName) {
         this.commonName = commonName;
         this.owners = owners;
         replica = owners.replica();
         this.authenticator = authenticator;
+        this.saslAuthenticator = saslAuthenticator;
         this.channel = channel;
         address = NetUtil.toSocketAddressString((InetSocketAddress) channel.remoteAddress());
         identities = new AclIdentities(address, replica.memory());
@@ -119,16 +132,25 @@ final class ConnectionCredentials implements Caller {
         return parts.length < 2 ? completedFuture(true) : authenticate(new Digest(parts[0], parts[1]));
     }
 
+    /** Checks a SASL response and returns whether it was accepted. The stage completes on the event loop. */
+    CompletionStage<Boolean> addSasl(DigestMd5 response) {
+        Sasl proof = new Sasl(response);
+        return exchange(proof)
+                .thenApplyAsync(
+                        any -> proof.equals(accepted) && identities.add(Acls.identity("sasl", response.user())),
+                        owners.treeCache().loop());
+    }
+
     private boolean isApiToken(String text) {
         return ApiTokens.hasUsualForm(text) || ApiTokens.find(text, owners.accounts()) != null;
     }
 
-    private CompletionStage<Boolean> authenticate(Digest candidate) {
+    private CompletionStage<Boolean> authenticate(Proof candidate) {
         return exchange(candidate).thenCompose(any -> {
-            if (!candidate.equals(accepted) || isTokenCurrent()) {
+            if (!(candidate instanceof Digest digest) || !candidate.equals(accepted) || isTokenCurrent()) {
                 return completedFuture(true);
             }
-            authenticator.invalidate(candidate.header()); // The token was cached before a change of the user.
+            authenticator.invalidate(digest.header()); // The token was cached before a change of the user.
             return exchange(candidate);
         });
     }
@@ -162,9 +184,14 @@ final class ConnectionCredentials implements Caller {
         return login;
     }
 
-    private CompletionStage<Boolean> exchange(Digest candidate) {
-        return authenticator
-                .authenticate(this, candidate.header())
+    private CompletionStage<String> issueToken(Proof proof) {
+        return proof instanceof Sasl sasl
+                ? saslAuthenticator.authenticateSasl(this, sasl.response.user(), sasl.response::proves)
+                : authenticator.authenticate(this, ((Digest) proof).header());
+    }
+
+    private CompletionStage<Boolean> exchange(Proof candidate) {
+        return issueToken(candidate)
                 .thenApply(issued -> {
                     accepted = candidate;
                     setToken(issued);
@@ -175,7 +202,9 @@ final class ConnectionCredentials implements Caller {
                         return failedFuture(failure);
                     }
                     // Any other digest is meant for ACLs only, as in ZooKeeper.
-                    if (owners.accounts().user(candidate.name) != null || isApiToken(candidate.password)) {
+                    if (!(candidate instanceof Digest digest)
+                            || owners.accounts().user(digest.name) != null
+                            || isApiToken(digest.password)) {
                         hasFailedLogin = true;
                     }
                     if (candidate.equals(accepted)) {
@@ -188,7 +217,7 @@ final class ConnectionCredentials implements Caller {
 
     /** Authenticates again if authentication has been enabled or disabled since the client did. */
     void refreshToken() {
-        Digest current = accepted;
+        Proof current = accepted;
         if (current != null && token().isEmpty() != (owners.authRevision() == 0)) {
             var unused = authenticate(current);
         }
@@ -200,6 +229,9 @@ final class ConnectionCredentials implements Caller {
 
     List<ZnodeAcl> identities(ZnodeRights rights) {
         List<ZnodeAcl> own = identities.usableAt(replica.featureLevel());
+        if (accepted instanceof Sasl sasl && sasl.response.user().equals(Accounts.ROOT) && owners.authRevision() == 0) {
+            return Stream.concat(own.stream(), Stream.of(Acls.ROOT)).toList(); // Somebody must be able to repair ACLs.
+        }
         return rights.rights().user().isEmpty()
                 ? own
                 : Stream.concat(own.stream(), rights.identity()).toList();

@@ -299,6 +299,10 @@ final class DataTree {
         return paths;
     }
 
+    int sessionCount() {
+        return attachRevisions.size();
+    }
+
     int ephemeralCount() {
         return ephemerals.size();
     }

@@ -1,24 +1,45 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.fairlead.kv.proto.AlarmType;
+import java.lang.management.ManagementFactory;
 import java.util.Collection;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
  * ZooKeeper's four-letter monitoring commands. They carry no credentials, so the output contains no paths and, when
  * authentication is enabled, no clients or sessions.
  */
-record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection> connections, int port) {
+record FourLetterWords(
+        ConnectionContext shared, Collection<ZooKeeperConnection> connections, int port, Ensemble ensemble) {
     /** The ZooKeeper release whose protocol is implemented, in a format that all parsers accept. */
     private static final String VERSION = "3.9.6-fairlead, built on 11/01/2026 00:00 GMT";
 
-    /** Returns a command's output, or an empty string for an unknown command. */
-    String execute(String word, boolean includeClients) {
-        if (!shared.replica().standing().hasLeader() && word.matches("srvr|stat|mntr|isro")) {
-            return word.equals("isro") ? "null" : "This ZooKeeper instance is not currently serving requests\n";
+    /** Returns a command's output, or an empty string for an unknown command. The stage completes on the event loop. */
+    CompletionStage<String> execute(String word, boolean includeClients) {
+        String notServing =
+                word.equals("isro") ? "null" : "This ZooKeeper instance is not currently serving requests\n";
+        if (!shared.replica().standing().hasLeader() && word.matches("srvr|stat|mntr|isro|conf|cons|wchs")) {
+            return completedFuture(notServing);
         }
+        if (!word.matches("srvr|stat|mntr|isro")) {
+            return completedFuture(output(word, includeClients));
+        }
+        // A member that cannot load the tree serves no client, and has no counts to report.
+        return shared.treeCache()
+                .awaitRevision(0)
+                .thenCompose(any -> word.equals("mntr") ? ensemble.monitorLines() : completedFuture(""))
+                .handleAsync(
+                        (more, failure) -> failure == null ? output(word, includeClients) + more : notServing,
+                        shared.loop());
+    }
+
+    private String output(String word, boolean includeClients) {
         Collection<ZooKeeperConnection> visible = includeClients ? connections : List.of();
         return switch (word) {
             case "ruok" -> "imok"; // As in ZooKeeper, only that the process runs: liveness probes use it.
@@ -29,10 +50,7 @@ record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection>
             case "mntr" -> monitorOutput();
             case "wchs" -> shared.watches().summary();
             case "envi" -> "Environment:\nzookeeper.version=" + VERSION + "\njava.version=" + Runtime.version() + "\n";
-            case "conf" ->
-                "clientPort=" + port + "\ntickTime=2000\nmaxClientCnxns=0\nminSessionTimeout="
-                        + SessionTracker.MIN_TIMEOUT_MILLIS + "\nmaxSessionTimeout=" + SessionTracker.MAX_TIMEOUT_MILLIS
-                        + "\nserverId=" + shared.replica().memberId() + "\n";
+            case "conf" -> configuration();
             case "dump", "wchc", "wchp", "dirs", "crst", "srst", "gtmk", "stmk", "hash" ->
                 word + " is not executed because it is not in the whitelist.\n";
             default -> "";
@@ -47,8 +65,23 @@ record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection>
                 .collect(Collectors.joining("", "", "\n"));
     }
 
-    private String mode() {
-        return shared.replica().standing().leader() == shared.replica().memberId() ? "leader" : "follower";
+    /** There is no tick. The value is the one from which ZooKeeper would derive the same minimum timeout. */
+    private String configuration() {
+        ZooKeeperOptions options = shared.options();
+        return "clientPort=" + port
+                + "\ntickTime=" + options.minSessionMillis() / 2
+                + "\nmaxClientCnxns=0"
+                + "\nminSessionTimeout=" + options.minSessionMillis()
+                + "\nmaxSessionTimeout=" + options.maxSessionMillis()
+                + "\njute.maxbuffer=" + options.maxBufferBytes()
+                + "\nserverId=" + shared.replica().memberId() + "\n";
+    }
+
+    private static String fileDescriptors() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? "\nzk_open_file_descriptor_count\t" + unix.getOpenFileDescriptorCount()
+                        + "\nzk_max_file_descriptor_count\t" + unix.getMaxFileDescriptorCount()
+                : "";
     }
 
     private int outstanding() {
@@ -71,7 +104,7 @@ record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection>
                 + "\nConnections: " + connections.size()
                 + "\nOutstanding: " + outstanding()
                 + "\nZxid: 0x" + Long.toHexString(shared.treeCache().zxid())
-                + "\nMode: " + mode()
+                + "\nMode: " + ensemble.mode()
                 + "\nNode count: " + shared.treeCache().tree().size() + "\n"
                 + shared.replica().alarms().stream()
                         .map(alarm -> "Alarm: " + alarm + "\n")
@@ -82,7 +115,7 @@ record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection>
         DataTree tree = shared.treeCache().tree();
         List<AlarmType> alarms = shared.replica().alarms();
         return "zk_version\t" + VERSION
-                + "\nzk_server_state\t" + mode()
+                + "\nzk_server_state\t" + ensemble.mode()
                 + "\nzk_min_latency\t" + latency().get(0)
                 + "\nzk_avg_latency\t" + latency().get(1)
                 + "\nzk_max_latency\t" + latency().get(2)
@@ -94,6 +127,9 @@ record FourLetterWords(ConnectionContext shared, Collection<ZooKeeperConnection>
                 + "\nzk_watch_count\t" + shared.watches().size()
                 + "\nzk_ephemerals_count\t" + tree.ephemeralCount()
                 + "\nzk_approximate_data_size\t" + tree.dataBytes()
+                + "\nzk_global_sessions\t" + tree.sessionCount()
+                + "\nzk_uptime\t" + shared.serverStats().uptimeMillis()
+                + fileDescriptors()
                 + "\nzk_alarm_nospace\t" + (alarms.contains(AlarmType.NOSPACE) ? 1 : 0)
                 + "\nzk_alarm_corrupt\t" + (alarms.contains(AlarmType.CORRUPT) ? 1 : 0) + "\n";
     }

@@ -21,6 +21,7 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
 
     private static final byte[] EMPTY = {};
 
+    private final int maxRequestBytes;
     private int prefixBytes;
     private int length;
     private int received;
@@ -28,6 +29,10 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     private long frames;
     private boolean isDiscarding;
     private boolean hasEnded;
+
+    FrameDecoder(int maxRequestBytes) {
+        this.maxRequestBytes = maxRequestBytes;
+    }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf in) {
@@ -55,16 +60,21 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private boolean acceptLength(ChannelHandlerContext context) {
-        Limit limit = frames == 0 ? ZooKeeperLimits.HANDSHAKE : ZooKeeperLimits.REQUEST;
-        if (length >= 0 && length <= limit.max()) {
+        Limit handshake = ZooKeeperLimits.HANDSHAKE;
+        int announced = length;
+        if (length >= 0 && length <= (frames == 0 ? handshake.max() : maxRequestBytes)) {
             return true;
         }
         hasEnded = true;
         String word =
                 new String(ByteBuffer.allocate(Integer.BYTES).putInt(length).array(), ISO_8859_1);
         length = 0;
-        if (frames > 0 || !word.chars().allMatch(Character::isLetter)) {
-            throw limit.tooLarge(limit.maxText());
+        if (frames > 0) {
+            throw ZooKeeperLimits.REQUEST.tooLarge(maxRequestBytes
+                    + " bytes (--zookeeper-max-buffer-bytes); this one has " + Integer.toUnsignedString(announced));
+        }
+        if (!word.chars().allMatch(Character::isLetter)) {
+            throw handshake.tooLarge(handshake.maxText());
         }
         context.fireChannelRead(word);
         return false;

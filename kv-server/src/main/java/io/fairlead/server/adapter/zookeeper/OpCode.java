@@ -17,6 +17,7 @@ final class OpCode {
     static final int CHECK = 13;
     static final int MULTI = 14;
     static final int CREATE2 = 15;
+    static final int RECONFIG = 16;
     static final int CHECK_WATCHES = 17;
     static final int REMOVE_WATCHES = 18;
     static final int CREATE_CONTAINER = 19;
@@ -24,6 +25,7 @@ final class OpCode {
     static final int MULTI_READ = 22;
     static final int AUTH = 100;
     static final int SET_WATCHES = 101;
+    static final int SASL = 102;
     static final int GET_EPHEMERALS = 103;
     static final int GET_ALL_CHILDREN_NUMBER = 104;
     static final int SET_WATCHES2 = 105;

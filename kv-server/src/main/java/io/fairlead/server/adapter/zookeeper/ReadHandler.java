@@ -83,6 +83,7 @@ final class ReadHandler implements WatchTable.Watcher {
                 case OpCode.CHECK_WATCHES, OpCode.REMOVE_WATCHES ->
                     checkOrRemoveWatch(Jute.readString(in), in.readInt(), code == OpCode.REMOVE_WATCHES);
                 case OpCode.WHO_AM_I -> whoAmI(out);
+                case OpCode.RECONFIG -> throw new TreeException(Reason.RECONFIG_DISABLED);
                 default -> throw new TreeException(Reason.UNIMPLEMENTED);
             }
         });

@@ -30,14 +30,19 @@ final class RefusalLog {
         log(String.valueOf(cause.getMessage()), client);
     }
 
-    static synchronized void log(String cause, String client) {
+    static void log(String cause, String client) {
+        if (isDue(cause)) {
+            LOG.warn("ZooKeeper request rejected: client={} cause={}", client, cause);
+        }
+    }
+
+    /** Returns whether a cause may be logged now, and notes that it is. */
+    static synchronized boolean isDue(String cause) {
         long now = System.nanoTime();
         if (now - periodStartNanos > PERIOD_NANOS) {
             periodStartNanos = now;
             LOGGED.clear();
         }
-        if (LOGGED.size() < MAX_LINES_PER_PERIOD && LOGGED.add(cause)) {
-            LOG.warn("ZooKeeper request rejected: client={} cause={}", client, cause);
-        }
+        return LOGGED.size() < MAX_LINES_PER_PERIOD && LOGGED.add(cause);
     }
 }

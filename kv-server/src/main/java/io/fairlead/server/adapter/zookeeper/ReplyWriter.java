@@ -12,6 +12,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelProgressiveFuture;
 import io.netty.channel.ChannelProgressiveFutureListener;
 import io.netty.channel.ChannelProgressivePromise;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,14 @@ final class ReplyWriter {
         });
     }
 
+    /** Writes a SASL token, or a failure if there is none. Clients read the token even then. */
+    void replySasl(int xid, Optional<String> token) {
+        writeFrame(out -> {
+            out.writeInt(xid).writeLong(0).writeInt(token.isPresent() ? 0 : Reason.AUTH_FAILED.code());
+            token.ifPresentOrElse(text -> Jute.writeString(out, text), () -> out.writeInt(-1));
+        });
+    }
+
     void sendEvent(int type, String path, long zxid) {
         reply(-1, zxid, out -> Jute.writeString(out.writeInt(type).writeInt(CONNECTED), path));
         if (buffer != null && buffer.writerIndex() > EVENT_FLUSH_THRESHOLD_BYTES) {
@@ -101,8 +110,10 @@ final class ReplyWriter {
         buffer = null;
         if (out != null) {
             stats.recordFlush();
+            long unreadBytes =
+                    channel.bytesBeforeWritable(); // without this buffer: one znode may be as large as the limit
             var unused = send(out);
-            if (channel.isOpen() && channel.bytesBeforeWritable() > ZooKeeperLimits.UNREAD.max()) {
+            if (channel.isOpen() && unreadBytes > ZooKeeperLimits.UNREAD.max()) {
                 RefusalLog.exceeded(ZooKeeperLimits.UNREAD, client);
                 close();
             }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.Znode;
@@ -21,6 +22,7 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +65,8 @@ record ServiceNodeCodec(String servicesPath) {
     }
 
     /** Returns the part of the registry that a path stands for; null if it has nothing to do with services. */
-    @Nullable ServiceScope scopeOf(String path) {
+    @Nullable
+    ServiceScope scopeOf(String path) {
         if (path.startsWith(DUBBO + "/")) {
             try {
                 return dubboScopeOf(path);
@@ -232,6 +235,22 @@ record ServiceNodeCodec(String servicesPath) {
         return new ServiceNode(TreePaths.child(servicesPath, name) + "/" + id, () -> curatorData(instance, name, id));
     }
 
+    /** The template from which Spring Cloud builds an instance's URI. Curator's scheme is https if there is a secure port. */
+    private static ObjectNode uriSpec(Instance instance) {
+        ObjectNode spec = Json.MAPPER.createObjectNode();
+        ArrayNode parts = spec.putArray("parts");
+        boolean needsBrackets =
+                instance.host().contains(":") && !instance.host().startsWith("[");
+        List<String> values = List.of(
+                "scheme",
+                needsBrackets ? "://[" : "://",
+                "address",
+                needsBrackets ? "]:" : ":",
+                instance.securePort() == 0 ? "port" : "ssl-port");
+        values.forEach(value -> parts.addObject().put("value", value).put("variable", !value.contains(":")));
+        return spec;
+    }
+
     private static ByteString curatorData(Instance instance, String name, String id) {
         ObjectNode json =
                 Json.MAPPER.createObjectNode().put("name", name).put("id", id).put("address", instance.host());
@@ -240,7 +259,7 @@ record ServiceNodeCodec(String servicesPath) {
         json.putNull("payload")
                 .put("registrationTimeUTC", instance.registeredMillis())
                 .put("serviceType", "DYNAMIC")
-                .putNull("uriSpec");
+                .set("uriSpec", uriSpec(instance));
         // A payload names a class that the client must have, which is known only for Dubbo clients.
         if (instance.metadata().containsKey("dubbo.endpoints")) {
             json.putObject("payload")

@@ -34,7 +34,9 @@ final class SessionLiveness {
 
     /** Returns whether to renew now and, if so, marks the renewal as in flight. */
     boolean tryStartRenewal(long now) {
-        if (!hasActivity || requestedAt != confirmedAt || now - requestedAt < SECOND_NANOS / 2) {
+        if (!hasActivity
+                || requestedAt != confirmedAt
+                || now - requestedAt < Math.min(SECOND_NANOS / 2, timeoutNanos / 8)) {
             return false;
         }
         hasActivity = false;

@@ -38,8 +38,6 @@ import java.util.stream.Stream;
  * <p><b>Threads:</b> the adapter's event loop.
  */
 final class SessionTracker {
-    static final int MIN_TIMEOUT_MILLIS = 4_000;
-    static final int MAX_TIMEOUT_MILLIS = ZooKeeperLimits.SESSION_TIMEOUT.maxInt();
     private static final int PASSWORD_BYTES = 16;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -61,10 +59,7 @@ final class SessionTracker {
         this.owners = owners;
     }
 
-    CompletionStage<Session> create(int requestedMillis) {
-        int timeout = Math.max(
-                MIN_TIMEOUT_MILLIS,
-                ZooKeeperLimits.SESSION_TIMEOUT.isExceededBy(requestedMillis) ? MAX_TIMEOUT_MILLIS : requestedMillis);
+    CompletionStage<Session> create(int timeout) {
         byte[] password = new byte[PASSWORD_BYTES];
         RANDOM.nextBytes(password);
         return StoreOps.grantLease(replica, Caller.SERVER, (timeout + 999) / 1000)

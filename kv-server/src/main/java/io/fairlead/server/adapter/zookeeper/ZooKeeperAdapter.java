@@ -3,8 +3,10 @@ package io.fairlead.server.adapter.zookeeper;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
+import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.FloodGate;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
@@ -43,17 +45,16 @@ public final class ZooKeeperAdapter {
     private final ServiceNodeCodec services;
     private final RegistryBridge bridge;
     private final BasicAuthenticator authenticator;
+    private final Authenticator saslAuthenticator;
     private volatile boolean haveServicesChanged = true;
     private boolean isLeaderTaskRunning;
     private long ticks;
 
     /** Creates an adapter that serves all connections on {@code eventLoop} until that executor shuts down. */
-    public ZooKeeperAdapter(
-            Replica replica,
-            Registry registry,
-            BasicAuthenticator authenticator,
-            ZooKeeperRules rules,
-            ScheduledExecutorService eventLoop) {
+    ZooKeeperAdapter(AdapterContext context, ZooKeeperOptions options, ScheduledExecutorService eventLoop) {
+        Replica replica = context.replica();
+        Registry registry = context.registry();
+        ZooKeeperRules rules = context.config().clients().zooKeeper();
         Executor loop = task -> {
             try {
                 eventLoop.execute(task);
@@ -62,12 +63,14 @@ public final class ZooKeeperAdapter {
             }
         };
         TreeCache treeCache = new TreeCache(replica, loop, new TreeObserver(), this::onTreeUnloaded);
-        this.authenticator = authenticator;
+        saslAuthenticator = context.authenticator();
+        authenticator = new BasicAuthenticator(saslAuthenticator);
         services = new ServiceNodeCodec(rules.servicesPath());
         replica.checkDirectWrites(TreePaths.ROOT, new DirectZnodeWrites(services));
         SessionOwners owners = new SessionOwners(replica, treeCache, services);
         shared = new ConnectionContext(
                 replica,
+                options,
                 loop,
                 treeCache,
                 new SessionTracker(replica, treeCache, owners),
@@ -77,7 +80,11 @@ public final class ZooKeeperAdapter {
                 new FloodGate.Lane(),
                 new ZooKeeperStats(),
                 new HashMap<>());
-        fourLetterWords = new FourLetterWords(shared, connections, rules.port());
+        fourLetterWords = new FourLetterWords(
+                shared,
+                connections,
+                rules.port(),
+                new Ensemble(replica, context.config().electionTimeout()));
         bridge = new RegistryBridge(replica, treeCache, registry, services, loop);
         registry.addListener(any -> haveServicesChanged = true);
         var unused =
@@ -94,7 +101,7 @@ public final class ZooKeeperAdapter {
         ZooKeeperConnection connection = new ZooKeeperConnection(
                 shared,
                 channel,
-                new ConnectionCredentials(shared.owners(), authenticator, channel, commonName),
+                new ConnectionCredentials(shared.owners(), authenticator, saslAuthenticator, channel, commonName),
                 fourLetterWords);
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));

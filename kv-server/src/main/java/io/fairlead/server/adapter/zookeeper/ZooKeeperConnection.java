@@ -24,6 +24,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,7 +65,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     private final ReadHandler reads;
     private final Runnable evict = this::close;
     private final long openedAt = System.nanoTime();
-    private final FrameDecoder decoder = new FrameDecoder();
+    private final FrameDecoder decoder;
+    private final SaslExchange sasl;
     private final RequestQueue queued;
     private final FourLetterWords fourLetterWords;
     private Session session = Session.EXPIRED;
@@ -95,6 +97,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.credentials = credentials;
         this.fourLetterWords = fourLetterWords;
+        decoder = new FrameDecoder(shared.options().maxBufferBytes());
+        sasl = new SaslExchange(shared, credentials);
         stats = new ConnectionStats(shared.serverStats());
         replies = new ReplyWriter(channel, stats, shared.replica().memory(), credentials.address());
         queued = new RequestQueue(shared.replica().memory(), decoder, replies::disconnect);
@@ -118,7 +122,13 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
         if (frame instanceof String word) {
-            pendingReply = () -> replies.writeLast(fourLetterWords.execute(word, credentials.canRead(KeyRange.all())));
+            // Programs such as nc close their side before the output is ready.
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+            pendingReply = () -> {
+                var unused = fourLetterWords
+                        .execute(word, credentials.canRead(KeyRange.all()))
+                        .thenAccept(replies::writeLast);
+            };
             isCostly = word.equals("cons"); // formats every connection
             return;
         }
@@ -387,8 +397,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
             close();
             return;
         }
-        CompletionStage<Session> attached =
-                id == 0 ? shared.sessions().create(timeout) : shared.sessions().resume(id, password);
+        CompletionStage<Session> attached = id == 0
+                ? shared.sessions().create(shared.options().sessionTimeout(timeout, credentials.address()))
+                : shared.sessions().resume(id, password);
         await(attached.thenApplyAsync(this::adopt, shared.loop()), granted -> {
             boolean isAlive = granted.id() != 0;
             if (isAlive
@@ -465,6 +476,13 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                                 close();
                             }
                         });
+            case OpCode.SASL ->
+                await(sasl.next(requireNonNullElse(Jute.readBuffer(in), ByteString.EMPTY)), token -> {
+                    replies.replySasl(xid, token);
+                    if (token.isEmpty()) {
+                        close();
+                    }
+                });
             case OpCode.CLOSE_SESSION -> {
                 isClosingSession = true;
                 shared.sessionListeners().remove(TreePaths.session(session.id()), evict);
@@ -491,7 +509,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 .addAllIdentities(credentials.identities(rights));
         int bytes = 0;
         for (ByteBuf frame : queued) {
-            if (bytes >= BATCH_BYTES || batch.size() == BATCH_WRITES || !isWrite(frame)) {
+            boolean isLarge = frame.readableBytes() > BATCH_BYTES; // It may be too large, and must then fail alone.
+            if (bytes >= BATCH_BYTES || (isLarge && bytes > 0) || batch.size() == BATCH_WRITES || !isWrite(frame)) {
                 break;
             }
             WriteRequest write;

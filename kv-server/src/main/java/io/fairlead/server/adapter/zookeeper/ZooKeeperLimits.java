@@ -9,8 +9,11 @@ final class ZooKeeperLimits {
 
     static final LimitGroup GROUP = new LimitGroup("ZooKeeper");
 
-    static final Limit REQUEST = GROUP.bytes(
-            "zookeeper_request_bytes", "Size of a request (ZooKeeper's default `jute.maxbuffer`)", 0xF_FFFF, CLOSED);
+    static final Limit REQUEST = GROUP.variable(
+            "zookeeper_request_bytes",
+            "Size of a request (ZooKeeper's `jute.maxbuffer`)",
+            "`--zookeeper-max-buffer-bytes`; 1,048,575 bytes by default",
+            CLOSED);
     static final Limit HANDSHAKE = GROUP.bytes("zookeeper_handshake_bytes", "Size of a connect request", 1024, CLOSED);
     static final Limit ANONYMOUS_REQUEST = GROUP.bytes(
             "zookeeper_anonymous_request_bytes",
@@ -35,12 +38,11 @@ final class ZooKeeperLimits {
             "The oldest session ends.");
     static final Limit SESSION_OWNERS =
             GROUP.number("zookeeper_session_owners", "Number of users and API tokens of a session", 32, "", CLOSED);
-    static final Limit SESSION_TIMEOUT = GROUP.number(
+    static final Limit SESSION_TIMEOUT = GROUP.variable(
             "zookeeper_session_timeout_milliseconds",
             "Session timeout",
-            40_000,
-            "ms",
-            "The maximum is used. The minimum is 4,000 ms.");
+            "`--zookeeper-max-session-timeout`; 40 s by default",
+            "The maximum is used. The minimum is `--zookeeper-min-session-timeout`.");
     static final Limit PATH_LENGTH = GROUP.number(
             "zookeeper_path_characters", "Length of a path that is created or watched", 32_768, "characters");
     static final Limit PATH_DEPTH =

@@ -4,7 +4,6 @@ import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.ServerConfig.HostPortUrl;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.adapter.spi.AdapterModule;
-import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
@@ -13,9 +12,13 @@ import io.fairlead.server.replica.Protocol;
 import io.fairlead.server.transport.SocketServer;
 import io.fairlead.server.zookeeper.ZooKeeperRules;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** ZooKeeper's protocol and the HTTP API for znodes, if a port is set. */
 public final class ZooKeeperModule implements AdapterModule {
+    /** Besides a request, its command holds the identities of the client. */
+    private static final int COMMAND_OVERHEAD_BYTES = 128 << 10;
+
     private static final Option PORT = Option.of(
             "zookeeper-port",
             ValueType.NUMBER,
@@ -32,7 +35,8 @@ public final class ZooKeeperModule implements AdapterModule {
 
     @Override
     public List<Option> options() {
-        return List.of(PORT, SERVICES_PATH);
+        return Stream.concat(Stream.of(PORT, SERVICES_PATH), ZooKeeperOptions.ALL.stream())
+                .toList();
     }
 
     @Override
@@ -47,6 +51,7 @@ public final class ZooKeeperModule implements AdapterModule {
             problems.add("--zookeeper-services-path is '" + path + "', must be a path such as /services");
         }
         values.number(PORT, 0, OptionValues.MAX_PORT, problems);
+        ZooKeeperOptions.validate(values, problems);
     }
 
     /** Reads the options for {@code ClientRules}. */
@@ -66,13 +71,16 @@ public final class ZooKeeperModule implements AdapterModule {
         if (rules.port() == 0) {
             return;
         }
+        ZooKeeperOptions options = ZooKeeperOptions.read(
+                context.options(), context.replica().memory().maxResponseBytes());
+        if (options.maxBufferBytes() > ZooKeeperOptions.DEFAULT_BUFFER_BYTES) {
+            context.replica().allowTreeRequests(options.maxBufferBytes() + COMMAND_OVERHEAD_BYTES);
+        }
+        if (options.hasSasl()) {
+            context.authenticator().storeSaslSecrets();
+        }
         SocketServer server = context.host().socketServer("zookeeper", true);
-        ZooKeeperAdapter adapter = new ZooKeeperAdapter(
-                context.replica(),
-                context.registry(),
-                new BasicAuthenticator(context.authenticator()),
-                rules,
-                server.loop());
+        ZooKeeperAdapter adapter = new ZooKeeperAdapter(context, options, server.loop());
         adapter.addTo(context.routes());
         for (HostPortUrl address : context.config().onClientHosts(rules.port())) {
             server.listen(address, channel -> adapter.serve(channel, () -> SocketServer.commonName(channel)));

@@ -9,4 +9,10 @@ final class ZooKeeperStats {
 
     /** How long requests have waited for the cluster, in milliseconds. */
     final LongSummaryStatistics latencies = new LongSummaryStatistics();
+
+    private final long startNanos = System.nanoTime();
+
+    long uptimeMillis() {
+        return (System.nanoTime() - startNanos) / 1_000_000;
+    }
 }

@@ -179,6 +179,8 @@ class ZooKeeperAdapterTest {
         assertThat(ask(leader, "stat\n".getBytes(UTF_8))).contains("Clients:\n /127.0.0.1:", "Mode: leader\n");
         assertThat(ask(AdapterSupport.other(kv, leader), "mntr".getBytes(UTF_8)))
                 .contains("zk_server_state\tfollower\n");
+        eventually(() -> assertThat(ask(leader, "mntr".getBytes(UTF_8)))
+                .contains("zk_followers\t2\n", "zk_synced_followers\t2\n", "zk_quorum_size\t3\n"));
         assertThat(ask(leader, new byte[] {-1, 0, 0, 0})).isEmpty();
         assertThat(ask(leader, new byte[] {0, 0, 0, 2, 7, 7})).isEmpty();
     }

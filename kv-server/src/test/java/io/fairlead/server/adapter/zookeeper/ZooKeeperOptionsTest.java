@@ -1,0 +1,168 @@
+package io.fairlead.server.adapter.zookeeper;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.User;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.Teams;
+import io.fairlead.server.auth.SaslSecrets;
+import io.fairlead.server.embedded.EmbeddedKv;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
+import javax.security.auth.login.Configuration;
+import org.apache.curator.x.discovery.details.JsonInstanceSerializer;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.server.auth.DigestLoginModule;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** ZooKeeper's client with SASL, at a member with users and raised limits. */
+@Timeout(120)
+class ZooKeeperOptionsTest {
+    private static final List<ZooKeeper> OPENED = new ArrayList<>();
+    private static EmbeddedKv kv;
+    private static HttpTester http;
+    private static Teams teams;
+
+    @BeforeAll
+    static void start() {
+        kv = EmbeddedKv.builder()
+                .options(
+                        "--bcrypt-cost=4",
+                        "--zookeeper-min-session-timeout=2s",
+                        "--zookeeper-max-session-timeout=2m",
+                        "--zookeeper-max-buffer-bytes=3000000")
+                .start();
+        http = AdapterSupport.http(kv.members().get(0));
+        teams = Teams.enable(http).user("ann", "write znode /ann").user("bob", "write znode /bob");
+        // Only sections with a name such as "user:password" exist, so other clients in this JVM do not use SASL.
+        Configuration.setConfiguration(new Configuration() {
+            @Override
+            public AppConfigurationEntry[] getAppConfigurationEntry(String section) {
+                String[] parts = section.split(":", 2);
+                return parts.length < 2
+                        ? null
+                        : new AppConfigurationEntry[] {
+                            new AppConfigurationEntry(
+                                    DigestLoginModule.class.getName(),
+                                    LoginModuleControlFlag.REQUIRED,
+                                    Map.of("username", parts[0], "password", parts[1]))
+                        };
+            }
+        });
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        for (ZooKeeper zk : OPENED) {
+            zk.close();
+        }
+        Configuration.setConfiguration(null);
+        kv.close();
+    }
+
+    private static ZooKeeper connect(String credentials, int timeoutMillis) throws IOException {
+        ZKClientConfig config = new ZKClientConfig();
+        config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, credentials);
+        config.setProperty("zookeeper.fips-mode", "false");
+        ZooKeeper zk = new ZooKeeper(kv.members().get(0).zooKeeper(), timeoutMillis, event -> {}, config);
+        OPENED.add(zk);
+        return zk;
+    }
+
+    private static void assertRejected(String credentials) throws IOException {
+        ZooKeeper zk = connect(credentials, 40_000);
+        eventually(() -> assertThat(zk.getState()).isEqualTo(ZooKeeper.States.AUTH_FAILED));
+    }
+
+    private static String ask(String word) throws IOException {
+        int port = URI.create("//" + kv.members().get(0).zooKeeper()).getPort();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write(word.getBytes(UTF_8));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void a_sasl_user_has_its_roles_and_its_identity_in_acls() throws Exception {
+        ZooKeeper zk = connect("ann:ann", 40_000);
+        zk.create("/ann", null, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
+
+        assertThat(zk.getACL("/ann", null))
+                .map(entry -> entry.getId().getScheme() + ":" + entry.getId().getId())
+                .containsExactly("sasl:ann", "user:ann");
+        assertThatThrownBy(() -> zk.exists("/bob", false)).isInstanceOf(KeeperException.NoAuthException.class);
+        assertRejected("ann:wrong");
+        assertRejected("nobody:nobody");
+    }
+
+    @Test
+    void a_password_change_ends_the_session_and_the_old_secret() throws Exception {
+        ZooKeeper root = connect("root:root", 40_000);
+        connect("bob:bob", 40_000).create("/bob", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+
+        teams.call("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"password\":\"né\"}");
+        eventually(() -> assertThat(root.exists("/bob", false)).isNull());
+        assertRejected("bob:bob");
+        assertThat(connect("bob:né", 40_000).exists("/bob", false)).isNull();
+
+        teams.call("POST", "/v3/auth/user/changepw", "{\"name\":\"bob\",\"hashedPassword\":\"aGFzaA==\"}");
+        assertRejected("bob:né");
+    }
+
+    @Test
+    void a_secret_counts_only_with_the_password_hash_that_was_set_with_it() {
+        ByteString hash = ByteString.copyFromUtf8("first");
+        User.Builder user = User.newBuilder().setPassword(hash).setSaslSecret(SaslSecrets.create("a", "b", hash));
+
+        assertThat(SaslSecrets.of(user.build())).isPresent();
+        assertThat(SaslSecrets.of(
+                        user.setPassword(ByteString.copyFromUtf8("second")).build()))
+                .isEmpty();
+    }
+
+    @Test
+    void the_options_bound_session_timeouts_and_znodes() throws Exception {
+        ZooKeeper zk = connect("root:root", 600_000);
+        zk.create("/large", new byte[2_999_000], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+
+        assertThat(zk.getSessionTimeout()).isEqualTo(120_000);
+        assertThat(zk.exists("/large", false).getDataLength()).isEqualTo(2_999_000);
+        assertThatThrownBy(() -> zk.setData("/large", new byte[3_000_000], -1))
+                .isInstanceOf(KeeperException.ConnectionLossException.class);
+        assertThat(ask("conf")).contains("minSessionTimeout=2000\nmaxSessionTimeout=120000\njute.maxbuffer=3000000\n");
+        assertThat(ask("mntr")).contains("zk_server_state\tstandalone\n").doesNotContain("followers");
+    }
+
+    @Test
+    void an_instance_of_nacos_has_the_uri_that_spring_cloud_reads() throws Exception {
+        ZooKeeper zk = connect("root:root", 40_000);
+        http.send("POST", "/nacos/v1/ns/instance?serviceName=pay&ip=192.0.2.1&port=8080", "", teams.root());
+
+        eventually(() -> assertThat(zk.exists("/services/pay", false)).isNotNull());
+        eventually(() -> assertThat(zk.getChildren("/services/pay", false)).hasSize(1));
+        byte[] data = zk.getData(
+                "/services/pay/" + zk.getChildren("/services/pay", false).get(0), false, null);
+        assertThat(new JsonInstanceSerializer<>(Object.class).deserialize(data).buildUriSpec())
+                .isEqualTo("http://192.0.2.1:8080");
+    }
+}
