@@ -55,7 +55,7 @@ class TeamRoutesTest {
     /** Routes for operators, which no grant of a team allows. */
     private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
             + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake"
-            + "|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
+            + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
             + "|.*/v[13]/auth/(user|role|permission).*";
 
     /** Logins and the console's files name no object. Streams do not end; the tests of each protocol cover them. */

@@ -87,6 +87,7 @@ public final class TreeExecutor {
         for (int i = 0; i < request.getWritesCount() && bytes < ENOUGH_BYTES; i++) {
             TreeWriteResult.Builder result = TreeWriteResult.newBuilder().setError(refusal);
             if (refusal == 0) {
+                keys.advanceTo(request.getWrites(i).getAfterZxid());
                 TreeEdit edit = new TreeEdit(stored, keys.revision() + 1, request, writer, isAwaited);
                 make(request.getWrites(i), edit, result, exceededLimits);
                 bytes += edit.bytes();

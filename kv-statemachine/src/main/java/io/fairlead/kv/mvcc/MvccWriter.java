@@ -277,6 +277,14 @@ public final class MvccWriter implements KeySpace {
         revision = Math.max(revision, reached);
     }
 
+    /** Advances to a revision, if it is higher. Unlike after a restore, no write was lost, so watchers continue. */
+    public void advanceTo(long target) {
+        if (target > revision) {
+            revision = target;
+            made.skipTo(revision);
+        }
+    }
+
     /** Skips the next revisions permanently. A provisional range is extended, any other is replaced. */
     public void skip(long count, boolean isProvisional) {
         if (count > 0) {

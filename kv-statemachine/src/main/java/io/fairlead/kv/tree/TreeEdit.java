@@ -39,6 +39,8 @@ public final class TreeEdit {
     private final String writer;
     private final Map<String, Optional<MessageLite>> changes = new LinkedHashMap<>();
 
+    private final NodeImport imports = new NodeImport(this);
+
     private final boolean hasResults;
     private long readBytes;
     private long writtenBytes;
@@ -106,6 +108,10 @@ public final class TreeEdit {
             case DELETE -> delete(op);
             case SET_DATA -> setData(op);
             case SET_ACL -> setAcl(op);
+            case IMPORT -> {
+                imports.apply(op, zxid);
+                yield TreeOpResult.getDefaultInstance();
+            }
             case CHECK -> {
                 requireVersion(op, allowed(op.getPath(), Acls.READ));
                 yield TreeOpResult.getDefaultInstance();
@@ -214,7 +220,7 @@ public final class TreeEdit {
      */
     private Znode.Builder skipLostVersions(Znode old) {
         long restored = stored.restoredRevision();
-        if (restored == 0 || old.getMzxid() > restored) {
+        if (restored == 0 || NodeImport.lastChange(old) > restored) {
             return old.toBuilder();
         }
         int version = FIRST_RESTORED_VERSION + (int) (restored / 1000 % RESTORED_VERSIONS);
@@ -227,8 +233,7 @@ public final class TreeEdit {
     }
 
     private TreeOpResult write(String path, Znode node, boolean isNew) {
-        changes.put(TreePaths.NODES + path, Optional.of(node));
-        writtenBytes += node.getSerializedSize();
+        put(path, node);
         if (!hasResults) {
             return TreeOpResult.getDefaultInstance();
         }
@@ -240,9 +245,22 @@ public final class TreeEdit {
                 .build();
     }
 
+    /** Stores a node as it is. */
+    void put(String path, Znode node) {
+        changes.put(TreePaths.NODES + path, Optional.of(node));
+        writtenBytes += node.getSerializedSize();
+    }
+
+    void put(String path, ZnodeChildren children) {
+        changes.put(TreePaths.CHILDREN + path, Optional.of(children));
+    }
+
+    void markGrowing() {
+        grows = true;
+    }
+
     private void count(String path, ZnodeChildren.Builder children) {
-        changes.put(
-                TreePaths.CHILDREN + path, Optional.of(children.setPzxid(zxid).build()));
+        put(path, children.setPzxid(zxid).build());
     }
 
     private Znode allowed(String path, int permission) {
@@ -257,7 +275,7 @@ public final class TreeEdit {
         return node;
     }
 
-    private Znode existing(String path) {
+    Znode existing(String path) {
         Znode node = node(path);
         if (node == null) {
             throw new TreeException(Reason.NO_NODE);
@@ -265,7 +283,7 @@ public final class TreeEdit {
         return node;
     }
 
-    private @Nullable Znode node(String path) {
+    @Nullable Znode node(String path) {
         Znode node = (Znode) read(TreePaths.NODES + path, Znode.parser());
         if (node != null) {
             return node;
@@ -273,7 +291,7 @@ public final class TreeEdit {
         return path.equals(TreePaths.CONFIG) && hasOldRules() ? TreePaths.UNWRITTEN : TreePaths.builtIn(path);
     }
 
-    private ZnodeChildren children(String path, Znode node) {
+    ZnodeChildren children(String path, Znode node) {
         return read(TreePaths.CHILDREN + path, ZnodeChildren.parser()) instanceof ZnodeChildren counted
                 ? counted
                 : TreePaths.firstChildren(path, node);

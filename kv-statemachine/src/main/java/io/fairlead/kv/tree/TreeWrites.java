@@ -22,6 +22,9 @@ public final class TreeWrites {
 
     /** Does not depend on the tree, so a refusal does not reveal whether a node exists. */
     private static boolean isAllowed(TreeOp op, Rights rights) {
+        if (op.getType() == TreeOp.Type.IMPORT) {
+            return rights.isRoot(); // It ignores ACLs.
+        }
         byte[] key = TreePaths.key(op.getPath());
         KeyRange range = op.getSequential() ? KeyRange.ofPrefix(key) : KeyRange.of(key);
         boolean isCheck = op.getType() == TreeOp.Type.CHECK;

@@ -128,7 +128,7 @@ final class DataTree {
         }
     }
 
-    private static long sizeOfEntry(String name) {
+    static long sizeOfEntry(String name) {
         return ENTRY_BYTES + IndexAllowance.sizeOf(name);
     }
 
@@ -195,7 +195,7 @@ final class DataTree {
         Znode old = nodes.getOrDefault(op.getPath(), TreePaths.UNWRITTEN);
         return switch (op.getType()) {
             // Clients create their parent nodes again and again, and expect to be told that they exist.
-            case CREATE ->
+            case CREATE, IMPORT ->
                 sizeOf(op.getPath(), op.getNode())
                         - (op.getSequential() ? 0 : sizeOf(op.getPath(), nodes.get(op.getPath())));
             case SET_DATA -> sizeOfData(op.getNode()) - sizeOfData(old);

@@ -5,6 +5,7 @@ import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreeException.Reason;
+import io.fairlead.kv.tree.NodeImport;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.WorkerPools;
@@ -269,13 +270,13 @@ final class ReadHandler implements WatchTable.Watcher {
                 in,
                 WatchTable.DATA,
                 WatchTable.DELETED,
-                (path, node) -> node.getMzxid() > seen ? WatchTable.DATA_CHANGED : 0);
+                (path, node) -> NodeImport.lastChange(node) > seen ? WatchTable.DATA_CHANGED : 0);
         restoreWatches(in, WatchTable.DATA, 0, (path, node) -> WatchTable.CREATED);
         restoreWatches(
                 in,
                 WatchTable.CHILDREN,
                 WatchTable.DELETED,
-                (path, node) -> tree.childStats(path, node).getPzxid() > seen ? WatchTable.CHILDREN_CHANGED : 0);
+                (path, node) -> NodeImport.lastChange(tree.childStats(path, node)) > seen ? WatchTable.CHILDREN_CHANGED : 0);
         if (hasPersistent) {
             restoreWatches(in, WatchTable.PERSISTENT, 0, (path, node) -> 0);
             restoreWatches(in, WatchTable.RECURSIVE, 0, (path, node) -> 0);

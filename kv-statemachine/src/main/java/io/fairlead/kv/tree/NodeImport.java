@@ -1,0 +1,145 @@
+package io.fairlead.kv.tree;
+
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.Znode;
+import io.fairlead.kv.proto.ZnodeAcl;
+import io.fairlead.kv.proto.ZnodeChildren;
+import io.fairlead.kv.tree.TreeException.Reason;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores nodes of ZooKeeper with their Stat, parents first. Repeating an operation changes nothing, so an import can be
+ * retried after an unknown outcome.
+ */
+public final class NodeImport {
+    private final TreeEdit edit;
+
+    /** A parent may be large, so it is read once for all its children. */
+    private final Map<String, Znode> parents = new HashMap<>();
+
+    /** How an imported node relates to the node that has its path. */
+    public enum Outcome {
+        NEW,
+        UNCHANGED,
+        CONFLICT
+    }
+
+    NodeImport(TreeEdit edit) {
+        this.edit = edit;
+    }
+
+    /** The revision of the last change of a node's data. The mzxid of an imported node is older than that. */
+    public static long lastChange(Znode node) {
+        return Math.max(node.getMzxid(), node.getImportedRevision());
+    }
+
+    /** The revision of the last change of a node's list of children. */
+    public static long lastChange(ZnodeChildren children) {
+        return Math.max(children.getPzxid(), children.getImportedRevision());
+    }
+
+    /** Whether a node with this ACL can be stored. */
+    public static boolean accepts(List<ZnodeAcl> acl) {
+        try {
+            Acls.resolved(acl, List.of());
+            return true;
+        } catch (TreeException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns a node in its stored form.
+     *
+     * @throws TreeException if its ACL cannot be stored
+     */
+    public static Znode toStored(Znode given) {
+        return given.toBuilder()
+                .clearAcl()
+                .addAllAcl(Acls.resolved(given.getAclList(), List.of()))
+                .clearOwner()
+                .clearOfRegistry()
+                .clearWriter()
+                .clearImportedRevision()
+                .build();
+    }
+
+    /** Compares a node in its stored form with an existing one. A root that was never written gives way to the other. */
+    public static Outcome compare(String path, Znode node, @Nullable Znode existing) {
+        if (existing == null) {
+            return Outcome.NEW;
+        }
+        boolean isRoot = path.equals("/");
+        if (existing.toBuilder().clearImportedRevision().build().equals(node)
+                || (isRoot && node.equals(TreePaths.UNWRITTEN))) {
+            return Outcome.UNCHANGED;
+        }
+        return isRoot && existing.equals(TreePaths.UNWRITTEN) ? Outcome.NEW : Outcome.CONFLICT;
+    }
+
+    /** Whether a path is {@code /zookeeper} or below it. Those nodes describe the server, and are not imported. */
+    public static boolean isReserved(String path) {
+        return path.equals("/zookeeper") || path.startsWith("/zookeeper/");
+    }
+
+    void apply(TreeOp op, long zxid) {
+        String path = op.getPath();
+        Znode node = toStored(op.getNode());
+        Reason.BAD_ARGUMENTS.unless(!isReserved(path)
+                && node.getCzxid() < zxid
+                && node.getMzxid() < zxid
+                && op.getChildren().getPzxid() < zxid);
+        Znode existing = edit.node(path);
+        Outcome outcome = compare(path, node, existing);
+        boolean isWritten = outcome == Outcome.NEW;
+        if (existing != null && outcome == Outcome.CONFLICT) {
+            isWritten = op.getOnConflict() == TreeOp.OnConflict.REPLACE;
+            Reason.NODE_EXISTS.unless(existing.getOwner() == 0
+                    && (op.getOnConflict() == TreeOp.OnConflict.KEEP
+                            || (isWritten
+                                    && existing.getMzxid() == op.getMzxid()
+                                    && existing.getAversion() == op.getVersion())));
+        }
+        if (existing == null) {
+            addToParent(TreePaths.parent(path), zxid);
+        }
+        if (isWritten) {
+            edit.put(path, node.toBuilder().setImportedRevision(zxid).build());
+            edit.markGrowing();
+        }
+        mergeCounter(path, isWritten || existing == null ? node : existing, op.getChildren());
+    }
+
+    /** ZooKeeper has already counted this creation, in the counter that was imported with the parent. */
+    private void addToParent(String path, long zxid) {
+        Znode parent = parents.computeIfAbsent(path, edit::existing);
+        Reason.NO_CHILDREN_FOR_EPHEMERALS.unless(parent.getOwner() == 0);
+        ZnodeChildren siblings = edit.children(path, parent);
+        boolean wasUsedHere = siblings.getCreated() != siblings.getImported();
+        edit.put(
+                path,
+                siblings.toBuilder()
+                        .setPresent(siblings.getPresent() + 1)
+                        .setPzxid(wasUsedHere ? zxid : siblings.getPzxid())
+                        .setImportedRevision(zxid)
+                        .build());
+    }
+
+    /** Adds ZooKeeper's creations to those of this cluster, so that no sequential name of either is used again. */
+    private void mergeCounter(String path, Znode node, ZnodeChildren source) {
+        ZnodeChildren before = edit.children(path, node);
+        int imported = Math.max(before.getImported(), source.getCreated());
+        long created = (long) before.getCreated() - before.getImported() + imported;
+        ZnodeChildren after = before.toBuilder()
+                .setCreated((int) Math.min(created, Integer.MAX_VALUE))
+                .setImported(imported)
+                .setPzxid(Math.max(before.getPzxid(), source.getPzxid()))
+                .build();
+        if (!after.equals(before)) {
+            edit.put(path, after);
+        }
+    }
+}
