@@ -40,6 +40,7 @@ import io.fairlead.cli.kvctl.command.TxnCommand;
 import io.fairlead.cli.kvctl.command.UserCommands;
 import io.fairlead.cli.kvctl.command.VersionCommand;
 import io.fairlead.cli.kvctl.command.WatchCommand;
+import io.fairlead.cli.kvctl.command.ZooKeeperCommands;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.common.LosslessUtf8;
 import io.fairlead.cli.kvctl.output.Terminal;
@@ -104,6 +105,7 @@ public final class Kvctl {
             "service",
             "config",
             "namespace",
+            "zookeeper",
             "downgrade",
             "auth",
             "user",
@@ -154,6 +156,7 @@ public final class Kvctl {
             case "service" -> new ServiceCommands(session);
             case "config" -> new ConfigCommands(session);
             case "namespace" -> new NamespaceCommands(session);
+            case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);
             case "lock" -> new LockCommand(session, extractProgramArguments());

@@ -38,6 +38,11 @@ public final class CallException extends CommandException {
         return status == GrpcStatus.NOT_FOUND;
     }
 
+    /** Whether the endpoint does not know the request. */
+    public boolean isUnsupported() {
+        return status == GrpcStatus.UNIMPLEMENTED;
+    }
+
     /** Whether the member does not answer, or not in time; else it has refused. */
     boolean isUnavailableOrTimedOut() {
         return status == GrpcStatus.UNAVAILABLE || status == GrpcStatus.DEADLINE_EXCEEDED;

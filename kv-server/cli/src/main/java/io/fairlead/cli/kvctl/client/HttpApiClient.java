@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpApiClient {
     private static final long RETRY_PAUSE_MILLIS = 200;
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterClient.Config access;
     private final Map<Endpoint, HttpClient> clients = new HashMap<>();
@@ -103,6 +104,14 @@ public final class HttpApiClient {
                 isRepeatable));
     }
 
+    /** Like {@link #send}, for one of many large requests. It waits long enough to outlast an election under load. */
+    public JsonNode postBytes(String path, byte[] body) {
+        Duration timeout = access.timeout().compareTo(BATCH_TIMEOUT) > 0 ? access.timeout() : BATCH_TIMEOUT;
+        Request request = new Request(
+                "POST", path, body, "application/octet-stream", timeout, HttpResponse.BodyHandlers.ofString());
+        return parse(send(request, true, timeout));
+    }
+
     /** Writes the body of a response to an existing file. Without one, returns it as text. */
     public String download(String path, @Nullable Path file) {
         BodyHandler<String> handler = info -> file == null || info.statusCode() != 200
@@ -125,7 +134,11 @@ public final class HttpApiClient {
     }
 
     private HttpResponse<String> send(Request request, boolean isRepeatable) {
-        long deadline = System.nanoTime() + access.timeout().toNanos();
+        return send(request, isRepeatable, access.timeout());
+    }
+
+    private HttpResponse<String> send(Request request, boolean isRepeatable, Duration retryTime) {
+        long deadline = System.nanoTime() + retryTime.toNanos();
         hasUnknownOutcome = false;
         while (true) {
             CallException unavailable = null;

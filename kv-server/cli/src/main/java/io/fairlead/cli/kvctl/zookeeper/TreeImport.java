@@ -1,0 +1,208 @@
+package io.fairlead.cli.kvctl.zookeeper;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.client.CallException;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.output.ByteSizes;
+import io.fairlead.cli.kvctl.output.ProgressBar;
+import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.kv.RestoredRevisions;
+import io.fairlead.kv.proto.TreeOp;
+import io.fairlead.kv.proto.TreeOp.OnConflict;
+import io.fairlead.kv.proto.TreeWrite;
+import io.fairlead.kv.tree.NodeImport;
+import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.common.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Sends the znodes of a source to a cluster in batches, first for a preview and then to be stored. */
+public final class TreeImport {
+    private static final String ROOT = "/znodes/import/";
+    private static final int BATCH_NODES = 1_000;
+    private static final int BATCH_BYTES = 256 << 10;
+
+    /** The operation's framing, and the fields that a conflict adds after the preview. */
+    private static final int OP_BYTES = 32;
+
+    private final SourceLoader.Source source;
+    private final OnConflict policy;
+    private final HttpApiClient http;
+    private final Terminal terminal;
+    private final List<String> paths = new ArrayList<>();
+    private final Map<String, JsonNode> conflicts = new HashMap<>();
+    private long batchBytes;
+    private int sent;
+    private long unchanged;
+    private long treeBytes;
+    private long heapBytes;
+
+    public TreeImport(SourceLoader.Source source, OnConflict policy, HttpApiClient http, Terminal terminal) {
+        this.source = source;
+        this.policy = policy;
+        this.http = http;
+        this.terminal = terminal;
+    }
+
+    /** Returns what the cluster can still take. Fails unless it accepts imports from this user. */
+    public static JsonNode capacity(HttpApiClient http) {
+        try {
+            return http.send("GET", ROOT + "capacity", null);
+        } catch (CallException e) {
+            throw e.isUnsupported()
+                    ? new CommandException(
+                            e.exitCode(), e.getMessage() + "\n  or the member was started without --zookeeper-port")
+                    : e;
+        }
+    }
+
+    /** Compares the source, without the {@code excluded} subtrees, with the cluster. Writes nothing. */
+    public ObjectNode preview(JsonNode capacity, List<String> excluded) {
+        ObjectNode report = Json.MAPPER.createObjectNode().put("applied", false);
+        report.set("source", source.description());
+        ArrayNode conflictList = report.putArray("conflicts");
+        ArrayNode problems = report.putArray("problems");
+        select(excluded, capacity, report, problems);
+        int oversized = problems.size();
+        batchBytes = Math.min(BATCH_BYTES, capacity.path("requestBytes").asLong());
+        send("preview", response -> {
+            unchanged += response.path("unchanged").asLong();
+            treeBytes += response.path("treeBytes").asLong();
+            heapBytes += response.path("heapBytes").asLong();
+            response.path("problems").forEach(problems::add);
+            response.path("conflicts").forEach(conflictList::add);
+        });
+        conflictList.forEach(conflict -> conflicts.put(conflict.path("path").asText(), conflict));
+        long added = paths.size() - unchanged - conflicts.size() - (problems.size() - oversized);
+        checkCapacity(capacity, added, problems);
+        long revision = capacity.path("revision").asLong();
+        return report.put("new", added)
+                .put("unchanged", unchanged)
+                .put("revision", revision)
+                .put("nextRevision", Math.max(revision, source.afterZxid()) + 1);
+    }
+
+    private void select(List<String> excluded, JsonNode capacity, ObjectNode report, ArrayNode problems) {
+        ArrayNode ephemeral = report.putArray("ephemeral");
+        ArrayNode reserved = report.putArray("reserved");
+        long maxBytes = capacity.path("nodeBytes").asLong();
+        long excludedCount = 0;
+        List<String> all = new ArrayList<>(source.tree().nodes().keySet());
+        all.sort(TreeImport::compareDepthFirst);
+        for (String path : all) {
+            SourceNode node = node(path);
+            int bytes = node.toOp(path).build().getSerializedSize();
+            if (NodeImport.isReserved(path)) {
+                if (!TreePaths.BUILT_IN.containsKey(path)) {
+                    reserved.add(path);
+                }
+            } else if (excluded.stream().anyMatch(top -> path.equals(top) || path.startsWith(top + "/"))) {
+                excludedCount++;
+            } else if (node.isEphemeral()) {
+                ephemeral.add(path);
+            } else if (bytes > maxBytes) {
+                problems.addObject()
+                        .put("path", path)
+                        .put("reason", bytes + " bytes with its path and ACL, the limit is " + maxBytes);
+            } else {
+                paths.add(path);
+            }
+        }
+        report.put("excluded", excludedCount);
+    }
+
+    /** A container's children follow it at once, before the cluster would delete it as empty. */
+    private static int compareDepthFirst(String left, String right) {
+        for (int i = 0; i < Math.min(left.length(), right.length()); i++) {
+            char a = left.charAt(i);
+            char b = right.charAt(i);
+            if (a != b) {
+                return a == '/' ? -1 : b == '/' ? 1 : a - b;
+            }
+        }
+        return left.length() - right.length();
+    }
+
+    private void checkCapacity(JsonNode capacity, long added, ArrayNode problems) {
+        Consumer<String> report = reason -> problems.addObject().put("path", "/").put("reason", reason);
+        long nodes = capacity.path("nodes").asLong();
+        if (added > Math.max(0, nodes)) {
+            report.accept("the limit znodes_keys allows " + nodes + " more znodes");
+        }
+        checkBytes(treeBytes, capacity.path("treeBytes"), "the limit znodes_bytes", report);
+        checkBytes(treeBytes, capacity.path("storeBytes"), "--quota-backend-bytes", report);
+        checkBytes(heapBytes, capacity.path("heapBytes"), "the member's heap (-Xmx)", report);
+        if (source.afterZxid() > capacity.path("revision").asLong()
+                && RestoredRevisions.isClockBased(source.afterZxid())) {
+            report.accept("zxid " + DataFiles.hex(source.afterZxid()) + " is above the limit of 10^15");
+        }
+    }
+
+    private static void checkBytes(long needed, JsonNode free, String limit, Consumer<String> report) {
+        long available = Math.max(0, free.asLong());
+        if (needed > available) {
+            report.accept("the znodes need " + ByteSizes.format(needed) + ", but " + limit + " leaves "
+                    + ByteSizes.format(available));
+        }
+    }
+
+    /** Stores the znodes of the {@link #preview}. A znode that has changed since then is not replaced. */
+    public void apply() {
+        try {
+            send("apply", response -> {});
+        } catch (CallException e) {
+            throw new CommandException(
+                    e.exitCode(),
+                    e.getMessage() + "\n  the import stopped after " + sent + " of " + paths.size()
+                            + " znodes: run the command again to import the rest");
+        }
+    }
+
+    private void send(String step, Consumer<JsonNode> onResponse) {
+        sent = 0;
+        try (ProgressBar progress = new ProgressBar(terminal, step.equals("apply") ? "import" : step, paths.size())) {
+            while (sent < paths.size()) {
+                progress.update(sent);
+                TreeWrite batch = nextBatch();
+                onResponse.accept(http.postBytes(ROOT + step, batch.toByteArray()));
+                sent += batch.getOpsCount();
+            }
+        }
+    }
+
+    private TreeWrite nextBatch() {
+        TreeWrite.Builder batch = TreeWrite.newBuilder().setAfterZxid(source.afterZxid());
+        long bytes = 0;
+        for (String path : paths.subList(sent, Math.min(paths.size(), sent + BATCH_NODES))) {
+            TreeOp op = toOp(path);
+            bytes += op.getSerializedSize() + OP_BYTES;
+            if (bytes > batchBytes && batch.getOpsCount() > 0) {
+                break;
+            }
+            batch.addOps(op);
+        }
+        return batch.build();
+    }
+
+    private TreeOp toOp(String path) {
+        TreeOp.Builder op = node(path).toOp(path);
+        JsonNode conflict = conflicts.get(path);
+        if (conflict != null) {
+            op.setMzxid(conflict.path("mzxid").asLong())
+                    .setVersion(conflict.path("aversion").asInt());
+        }
+        return op.setOnConflict(conflict != null || policy == OnConflict.KEEP ? policy : OnConflict.FAIL)
+                .build();
+    }
+
+    private SourceNode node(String path) {
+        return Objects.requireNonNull(source.tree().nodes().get(path));
+    }
+}
