@@ -54,7 +54,7 @@ class TeamRoutesTest {
 
     /** Routes for operators, which no grant of a team allows. */
     private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
-            + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake"
+            + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|PUT .*/ns/.*/log"
             + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
             + "|.*/v[13]/auth/(user|role|permission).*";
 
@@ -156,6 +156,8 @@ class TeamRoutesTest {
                 "/nacos/v3/admin/cs/config/list",
                 "/nacos/v3/console/cs/history/configs?namespaceId=public",
                 "/v1/catalog/services",
+                "/nacos/v1/ns/service/names",
+                "/nacos/v3/admin/ns/service/list?withInstances=true",
                 "/v1/kv/?keys",
                 "/v2/keys/",
                 "/znodes/v1/?view=children")) {

@@ -34,12 +34,18 @@ public final class LogLevel {
      * @return whether there is such a level
      */
     public static boolean set(String name) {
-        if (name.isEmpty()) {
-            return true;
-        }
+        return name.isEmpty() || set(Logger.ROOT_LOGGER_NAME, name);
+    }
+
+    /**
+     * Sets the level of one logger, and of those below it that have none of their own.
+     *
+     * @return whether there is such a level
+     */
+    public static boolean set(String logger, String name) {
         Level level = LEVELS.get(name.toLowerCase(Locale.ROOT));
         if (level != null && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level);
+            context.getLogger(logger).setLevel(level);
         }
         return level != null;
     }

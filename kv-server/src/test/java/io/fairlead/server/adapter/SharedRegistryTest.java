@@ -35,7 +35,10 @@ class SharedRegistryTest {
                 "PUT",
                 "/v1/agent/service/register",
                 "{\"Name\":\"shop\",\"ID\":\"192.0.2.3\",\"Address\":\"192.0.2.3\",\"Port\":80}");
-        http.send("POST", "/nacos/v1/ns/instance?serviceName=shop&ip=192.0.2.4&port=80&ephemeral=false");
+        http.send(
+                "POST",
+                "/nacos/v1/ns/instance?serviceName=shop&ip=192.0.2.4&port=80"
+                        + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000");
         http.send("POST", "/znodes/v1/services/shop/192.0.2.5", "{\"address\":\"192.0.2.5\",\"port\":80}");
         List<String> all =
                 IntStream.rangeClosed(1, 5).mapToObj(i -> "192.0.2." + i).toList();

@@ -7,6 +7,8 @@ import io.fairlead.chaos.input.Decoder;
 import io.fairlead.server.FuzzedMember;
 import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.api.http.WebInput;
+import io.fairlead.server.common.Json;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
@@ -69,14 +71,16 @@ public final class NacosRequestInput {
         String[] lines = new String(input, UTF_8).split("\n", 2);
         if (lines.length == 2 && FORMS.stream().anyMatch(sample -> sample.startsWith(lines[0] + "\n"))) {
             String[] route = lines[0].split(" ", 2);
-            member.http(route[0], route[1], Map.of(), new WebInput.Field("", ""), lines[1].getBytes(UTF_8));
+            // A persistent instance would be probed. The first value of a parameter counts.
+            byte[] form = ("ephemeral=true&" + lines[1]).getBytes(UTF_8);
+            member.http(route[0], route[1], Map.of(), new WebInput.Field("", ""), form);
         }
     }
 
     /** Sends the payload as a request, and then on the stream of its connection. */
     private static void sendPayload(FuzzedMember member, byte[] input) throws Exception {
         String[] lines = new String(input, UTF_8).split("\n", 2);
-        if (lines.length == 2) {
+        if (lines.length == 2 && !registersPersistentInstance(lines[0], lines[1])) {
             byte[] payload = payload(lines[0], lines[1]);
             var stream = member.grpc(
                     "BiRequestStream/requestBiStream", payload("ConnectionSetupRequest", "{\"abilityTable\":{}}"));
@@ -85,6 +89,16 @@ public final class NacosRequestInput {
             // The connection delivers in order, so the stream's message has been read when this is answered.
             member.grpc("Request/request", payload("HealthCheckRequest", "{}")).cancel("done", null);
             stream.cancel("done", null);
+        }
+    }
+
+    /** The member would probe the address of such an instance. */
+    private static boolean registersPersistentInstance(String type, String json) {
+        try {
+            return type.equals("PersistentInstanceRequest")
+                    && !Json.MAPPER.readTree(json).path("type").asText().startsWith("deregister");
+        } catch (IOException e) {
+            return true;
         }
     }
 

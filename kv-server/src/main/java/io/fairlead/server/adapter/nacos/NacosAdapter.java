@@ -28,6 +28,7 @@ public final class NacosAdapter {
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
     private final UdpPushService pushes;
+    private final NamingConnections connections = new NamingConnections();
     private final NacosConfigService documents;
     private final ConfigListenerRegistry listeners;
     private final NacosRpcs grpcService;
@@ -45,7 +46,7 @@ public final class NacosAdapter {
         grpcService = new NacosRpcs(
                 access,
                 replica.memory(),
-                new NamingRpcHandler(access, catalog, subscribers),
+                new NamingRpcHandler(access, catalog, subscribers, connections),
                 new ConfigRpcHandler(replica, documents, listeners),
                 () -> replica.standing().hasLeader());
         worker.schedule(TICK_NANOS, this::tick);
@@ -64,8 +65,10 @@ public final class NacosAdapter {
                 documents);
         transfers.addTo(routes);
         new NacosInstanceRoutes(catalog.registry(), catalog, pushes, access).addTo(api);
-        new ClusterHealthCheckers(catalog).addTo(api);
-        new NacosServiceRoutes(catalog, subscribers).addTo(api);
+        new NacosMetadataRoutes(catalog, access).addTo(api);
+        new NamingClusterRoutes(replica, catalog).addTo(api);
+        new NacosServiceRoutes(replica, catalog).addTo(api);
+        new NacosCatalogRoutes(catalog).addTo(api);
         new NacosConfigRoutes(replica, documents, transfers).addTo(api);
         new NacosHistoryRoutes(center, new DocumentScanner(replica)).addTo(api);
         new LongPollHandler(replica, listeners).addTo(api);
@@ -73,13 +76,18 @@ public final class NacosAdapter {
         new NacosNamespaceRoutes(replica, catalog.registry(), new NamespaceStore(replica, center)).addTo(api);
     }
 
-    /** Adds the routes for the members, their listeners and the users. */
+    /** Adds the routes for the members, their clients and the users. */
     void addClusterRoutes(AdapterContext context, int nacosPort) {
         NacosHttpApi api =
                 new NacosHttpApi(context.routes(), new BasicAuthenticator(context.authenticator()), access, Need.USER);
         MemberQueries members = new MemberQueries(context.peers());
         new NacosClusterRoutes(replica, members, nacosPort).addTo(api, context.peerHandler());
         new NacosListenerRoutes(access, listeners, members).addTo(api, context.peerHandler());
+        SubscriptionDirectory subscriptions = new SubscriptionDirectory(subscribers, connections, members);
+        subscriptions.addTo(context.peerHandler());
+        NacosClientRoutes clients = new NacosClientRoutes(replica, catalog, subscriptions);
+        clients.addTo(api);
+        new NacosOperatorRoutes(replica, clients).addTo(api);
         new NacosUserRoutes(replica, context.authenticator()).addTo(api);
         new NacosPermissionRoutes(
                         new Grants(replica, context.config().clients().consul().keyPrefix()))
@@ -95,6 +103,7 @@ public final class NacosAdapter {
         worker.schedule(TICK_NANOS, this::tick);
         grpcService.tick();
         pushes.expireIdle();
+        connections.prune();
         subscribers.refreshAll();
     }
 }

@@ -56,6 +56,7 @@ final class NacosConnection {
 
     volatile long lastActivityNanos = System.nanoTime();
     volatile boolean isClosed;
+    volatile ClientIdentity client;
 
     /** Clients open separate connections for configuration and for naming. */
     volatile boolean isForNaming;
@@ -77,6 +78,7 @@ final class NacosConnection {
     /** Throws a {@link LimitExceededException} if there is no memory for another connection. */
     NacosConnection(String id, Responses responses, MemoryBudget memory) {
         this.id = id;
+        this.client = new ClientIdentity(id, "", "");
         this.responses = responses;
         this.account = memory.open(MemoryBudget.Use.SUBSCRIPTIONS);
         account.reserve(OWN_BYTES);
@@ -132,7 +134,8 @@ final class NacosConnection {
         for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
             bytes += 128 + entry.getKey().length() + entry.getValue().length();
         }
-        return bytes;
+        return bytes
+                + instance.extras().values().stream().mapToLong(String::length).sum();
     }
 
     /** Like {@link #runSequentially}, but first reserves memory for the instances that a client's update adds. */

@@ -175,7 +175,7 @@ record NacosHttpApi(WebRoutes routes, BasicAuthenticator authenticator, NacosAcc
                 .orElse(null);
     }
 
-    private CompletionStage<NacosHttpRequest> authenticate(NacosHttpRequest call) {
+    CompletionStage<NacosHttpRequest> authenticate(NacosHttpRequest call) {
         if (isOpen()) {
             return completedFuture(call);
         }

@@ -3,17 +3,22 @@ package io.fairlead.server.adapter.nacos;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.HeartbeatTimeout;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Converts instances to and from Nacos's JSON format. */
 final class NacosInstanceMapper {
     static final String CLUSTER = "nacos.cluster";
+    static final String CONNECTION = "nacos.connection";
+    static final long DEFAULT_BEAT_MILLIS = 5_000;
+
+    private static final String INSTANCE_ID = "nacos.instanceId";
     private static final String DEFAULT_CLUSTER = "DEFAULT";
 
     private NacosInstanceMapper() {}
@@ -23,24 +28,41 @@ final class NacosInstanceMapper {
         String cluster = cluster(input.path("clusterName").asText(""));
         String host = input.path("ip").asText("");
         int port = input.path("port").asInt(0);
-        Map<String, String> metadata = new HashMap<>();
-        input.path("metadata")
-                .properties()
-                .forEach(field -> metadata.put(field.getKey(), field.getValue().asText("")));
+        String ownId = NacosLimits.checkField(input.path("instanceId").asText(""));
         InstanceStatus health = input.path("healthy").asBoolean(true) ? InstanceStatus.UP : InstanceStatus.DOWN;
         return new InstanceBuilder()
                 .namespace(service.namespace())
                 .group(service.group())
                 .service(service.name())
-                .id(host + "#" + port + "#" + cluster)
+                .id(id(host, port, cluster))
                 .host(host)
                 .port(port)
                 .weight(input.path("weight").asDouble(1))
                 .status(input.path("enabled").asBoolean(true) ? health : InstanceStatus.OUT_OF_SERVICE)
-                .metadata(metadata)
+                .metadata(textFields(input.path("metadata")))
                 .ttlSeconds(0)
-                .extras(Map.of(CLUSTER, cluster))
+                .extras(ownId.isEmpty() ? Map.of(CLUSTER, cluster) : Map.of(CLUSTER, cluster, INSTANCE_ID, ownId))
                 .build();
+    }
+
+    static Map<String, String> textFields(JsonNode object) {
+        Map<String, String> fields = new TreeMap<>();
+        object.properties()
+                .forEach(field -> fields.put(field.getKey(), field.getValue().asText("")));
+        return fields;
+    }
+
+    private static String id(String host, int port, String cluster) {
+        return host + "#" + port + "#" + cluster;
+    }
+
+    /** The host, port and cluster, which is how Nacos' API names an instance. Several instances can share them. */
+    static String idOf(Instance instance) {
+        return id(instance.host(), instance.primaryPort(), cluster(instance));
+    }
+
+    static String address(Instance instance) {
+        return instance.host() + ":" + instance.primaryPort();
     }
 
     /** Returns an ephemeral copy whose heartbeat timeouts come from its metadata. */
@@ -52,7 +74,7 @@ final class NacosInstanceMapper {
     }
 
     static long heartbeatIntervalMillis(Instance instance) {
-        return metadataMillis(instance, "preserved.heart.beat.interval", 5_000);
+        return metadataMillis(instance, "preserved.heart.beat.interval", DEFAULT_BEAT_MILLIS);
     }
 
     private static long heartbeatTimeoutMillis(Instance instance) {
@@ -68,19 +90,12 @@ final class NacosInstanceMapper {
         return input != null && input.matches("[1-9]\\d{0,9}") ? Long.parseLong(input) : defaultMillis;
     }
 
-    private static String cluster(String written) {
+    static String cluster(String written) {
         return written.isEmpty() || written.equals("null") ? DEFAULT_CLUSTER : written;
     }
 
     static String cluster(Instance instance) {
         return instance.extras().getOrDefault(CLUSTER, DEFAULT_CLUSTER);
-    }
-
-    /** Whether two instances have the same host, port and cluster, which is how Nacos identifies them. */
-    static boolean hasSameAddress(Instance one, Instance other) {
-        return one.host().equals(other.host())
-                && one.primaryPort() == other.primaryPort()
-                && cluster(one).equals(cluster(other));
     }
 
     static boolean isEnabled(Instance instance) {
@@ -93,14 +108,22 @@ final class NacosInstanceMapper {
         return instance.effectiveStatus() == InstanceStatus.UP;
     }
 
+    /** Like {@link #isHealthy}, but a disabled instance can be healthy, as in Nacos. */
+    static boolean isAlive(Instance instance) {
+        return isEnabled(instance)
+                ? isHealthy(instance)
+                : instance.checkStatus() != CheckStatus.CRITICAL
+                        && instance.withoutOverrides().status() != InstanceStatus.DOWN;
+    }
+
     static ObjectNode toJson(RegisteredInstance registered, NacosServiceName service) {
         Instance instance = registered.instance();
         ObjectNode host = Json.MAPPER.createObjectNode();
         host.put(
                 "instanceId",
-                instance.host() + "#" + instance.primaryPort() + "#" + cluster(instance) + "#" + service.groupedName());
+                instance.extras().getOrDefault(INSTANCE_ID, idOf(instance) + "#" + service.groupedName()));
         host.put("ip", instance.host()).put("port", instance.primaryPort()).put("weight", instance.weight());
-        host.put("healthy", isHealthy(instance) || !isEnabled(instance)).put("enabled", isEnabled(instance));
+        host.put("healthy", isAlive(instance)).put("enabled", isEnabled(instance));
         host.put("ephemeral", registered.lease() != 0);
         host.put("clusterName", cluster(instance)).put("serviceName", service.groupedName());
         instance.metadata().forEach(host.putObject("metadata")::put);

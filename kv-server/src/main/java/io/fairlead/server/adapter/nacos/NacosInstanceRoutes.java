@@ -15,26 +15,41 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Nacos HTTP routes for instances, both ephemeral (kept alive by heartbeats) and persistent. */
 record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushService pushes, NacosAccess access) {
     private static final int CODE_OK = 10200;
     private static final int CODE_NOT_FOUND = 20404;
     private static final int CODE_NOT_FOUND_V3 = 21003;
+    private static final int MAX_WEIGHT = 10_000;
 
     void addTo(NacosHttpApi api) {
-        String[] instance = {"/v1/ns/instance", "/v2/ns/instance"};
+        String[] instance = {"/v1/ns/instance", "/v2/ns/instance", "/v3/admin/ns/instance"};
         api.addResultRoutes("POST", this::register, instance)
                 .addResultRoutes("DELETE", this::deregister, instance)
                 .addResultRoutes("PUT", this::update, instance)
-                .addResultRoutes("PATCH", this::update, instance)
+                .addResultRoutes("PUT", this::update, "/v3/admin/ns/instance/partial", "/v3/console/ns/instance")
+                .addResultRoutes("PATCH", this::update, "/v1/ns/instance", "/v2/ns/instance")
                 .addResultRoutes("GET", this::get, instance)
-                .addResultRoutes("PUT", this::update, "/v1/ns/health/instance", "/v2/ns/health/instance")
+                .addResultRoutes(
+                        "PUT",
+                        this::setHealth,
+                        "/v1/ns/health",
+                        "/v1/ns/health/instance",
+                        "/v2/ns/health",
+                        "/v2/ns/health/instance",
+                        "/v3/admin/ns/health/instance")
                 .addResultRoutes("PUT", this::heartbeat, "/v1/ns/instance/beat")
+                // Unlike the other routes of version 2, this one has no envelope.
+                .add(
+                        "PUT",
+                        "/v2/ns/instance/beat",
+                        request -> heartbeat(request).thenApply(NacosHttpApi::jsonResponse))
                 .addResultRoutes("GET", this::list, "/v1/ns/instance/list", "/v2/ns/instance/list")
                 .add("POST", "/v3/client/ns/instance", this::registerOrHeartbeat)
                 .addResultRoutes("DELETE", this::deregister, "/v3/client/ns/instance")
@@ -47,7 +62,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     /** Builds an instance from the request parameters, with {@code known} supplying the defaults. */
     private static Instance parseInstance(NacosHttpRequest request, ObjectNode known) {
         if (!request.longParam("metadata").isEmpty()) {
-            known.set("metadata", request.objectParam("metadata"));
+            NamingParams.metadata(request).forEach(known.putObject("metadata")::put);
         }
         return parseShortParams(request, known);
     }
@@ -74,30 +89,35 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
             }
         }
         known.put("port", request.form().number("port", known.path("port").asInt(), 0, 65535));
-        Map.of(
-                        "clusterName",
-                        request.param("clusterName", "cluster"),
-                        "enabled",
-                        request.param("enabled", "enable").toLowerCase(Locale.ROOT),
-                        "healthy",
-                        request.param("healthy").toLowerCase(Locale.ROOT))
-                .forEach((name, value) -> {
-                    if (!value.isEmpty()) {
-                        known.put(name, value);
-                    }
-                });
+        if (!request.param("clusterName", "cluster").isEmpty()) {
+            known.put("clusterName", request.param("clusterName", "cluster"));
+        }
+        NamingParams.flag(request, "enabled", "enable").ifPresent(value -> known.put("enabled", value));
+        NamingParams.flag(request, "healthy").ifPresent(value -> known.put("healthy", value));
         if (!request.param("weight").isEmpty()) {
-            known.put("weight", request.doubleParam("weight"));
+            double weight = request.doubleParam("weight");
+            if (!(weight >= 0 && weight <= MAX_WEIGHT)) {
+                throw NacosError.WEIGHT_ERROR.failure(
+                        "instance format invalid: The weights range from 0.0 to " + (double) MAX_WEIGHT);
+            }
+            known.put("weight", weight);
         }
         return NacosInstanceMapper.fromJson(request.service(), known);
     }
 
     private CompletionStage<String> register(NacosHttpRequest request) {
-        return parseIfWritable(request, parseAddress(request).key())
-                .thenCompose(instance -> request.param("ephemeral").equalsIgnoreCase("false")
-                        ? new ClusterHealthCheckers(catalog).register(request.caller(), instance)
-                        : registry.register(request.caller(), NacosInstanceMapper.withHeartbeatTtl(instance)))
-                .thenApply(any -> "ok");
+        return parseIfWritable(request, parseAddress(request).key()).thenCompose(instance -> {
+            // The other routes have always accepted any name, as early versions of Nacos did.
+            String cluster = NacosInstanceMapper.cluster(instance);
+            if (request.path().startsWith("/v3/admin/") && !cluster.matches("[0-9a-zA-Z-]+")) {
+                throw NacosError.INSTANCE_ERROR.failure(
+                        "Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: " + cluster + ")");
+            }
+            CompletionStage<?> done = NamingParams.flag(request, "ephemeral").orElse(true)
+                    ? registry.register(request.caller(), NacosInstanceMapper.withHeartbeatTtl(instance))
+                    : catalog.registerPersistent(request.caller(), instance);
+            return done.thenApply(any -> "ok");
+        });
     }
 
     private CompletionStage<WebResponse> registerOrHeartbeat(NacosHttpRequest request) {
@@ -110,71 +130,112 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
                         : NacosHttpApi.envelope(CODE_NOT_FOUND_V3, "instance not found", null)));
     }
 
-    /** Finds an instance by its address, whichever protocol registered it. */
-    private CompletionStage<Optional<RegisteredInstance>> find(NacosHttpRequest request, Freshness freshness) {
+    /** Finds the instances at an address, whichever protocol registered them. A batch can have several. */
+    private CompletionStage<List<RegisteredInstance>> find(NacosHttpRequest request, Freshness freshness) {
         Instance wanted = parseAddress(request);
         return registry.snapshot(request.caller(), request.service().range(), freshness)
                 .thenCompose(snapshot -> {
                     RegisteredInstance exact = snapshot.find(wanted.key());
+                    if (exact != null && !exact.instance().extras().containsKey(NacosInstanceMapper.CONNECTION)) {
+                        return completedFuture(List.of(exact));
+                    }
                     Collection<RegisteredInstance> all =
                             snapshot.instances(request.service().key());
-                    return exact != null
-                            ? completedFuture(Optional.of(exact))
-                            : NacosCatalog.scan(
-                                    all.size(),
-                                    () -> all.stream()
-                                            .filter(one -> NacosInstanceMapper.hasSameAddress(one.instance(), wanted))
-                                            .findFirst());
+                    return NacosCatalog.scan(
+                            all.size(),
+                            () -> all.stream()
+                                    .filter(one -> NacosInstanceMapper.idOf(one.instance())
+                                            .equals(wanted.id()))
+                                    .filter(one ->
+                                            exact == null || one.instance().id().startsWith(wanted.id()))
+                                    .limit(exact == null ? 1 : all.size())
+                                    .toList());
                 });
     }
 
-    private CompletionStage<RegisteredInstance> findOrThrow(NacosHttpRequest request, Freshness freshness) {
-        return find(request, freshness)
-                .thenApply(found -> found.orElseThrow(() -> new WebException(404, "no matched ip found!")));
+    private CompletionStage<List<RegisteredInstance>> findForWrite(NacosHttpRequest request) {
+        return access.requireAnyWrite(request.caller(), request.service())
+                .thenCompose(allowed -> find(request, Freshness.LINEARIZABLE));
+    }
+
+    private static <T> List<T> orNotFound(List<T> found) {
+        if (found.isEmpty()) {
+            throw new WebException(404, "no matched ip found!");
+        }
+        return found;
+    }
+
+    private static CompletionStage<String> forEach(
+            List<RegisteredInstance> instances, Function<InstanceKey, CompletionStage<?>> write) {
+        return CompletableFuture.allOf(instances.stream()
+                        .map(one -> write.apply(one.instance().key()).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(none -> "ok");
     }
 
     private CompletionStage<String> deregister(NacosHttpRequest request) {
-        return access.requireAnyWrite(request.caller(), request.service())
-                .thenCompose(allowed -> find(request, Freshness.LINEARIZABLE))
-                .thenCompose(found -> found.isEmpty()
-                        ? completedFuture(false)
-                        : registry.disconnect(
-                                request.caller(),
-                                found.get().instance().key(),
-                                "deregistered by its client",
-                                any -> true))
-                .thenApply(any -> "ok");
+        return findForWrite(request)
+                .thenCompose(found -> forEach(
+                        found,
+                        key -> registry.disconnect(request.caller(), key, "deregistered by its client", any -> true)));
+    }
+
+    private CompletionStage<String> change(
+            NacosHttpRequest request, List<RegisteredInstance> instances, UnaryOperator<Instance> change) {
+        return forEach(
+                instances,
+                key -> registry.change(request.caller(), key, "updated through the Nacos API", change)
+                        .thenApply(
+                                changed -> orNotFound(Stream.ofNullable(changed).toList())));
     }
 
     private CompletionStage<String> update(NacosHttpRequest request) {
-        return access.requireAnyWrite(request.caller(), request.service())
-                .thenCompose(allowed -> findOrThrow(request, Freshness.LINEARIZABLE))
-                .thenCompose(found -> parseIfWritable(request, found.instance().key())
-                        .thenCompose(requested -> registry.change(
-                                request.caller(),
-                                found.instance().key(),
-                                "updated through the Nacos API",
-                                old -> applyUpdate(old, requested, request))))
-                .thenApply(changed -> {
-                    if (changed == null) {
-                        throw new WebException(404, "no matched ip found!");
-                    }
-                    return "ok";
-                });
+        return findForWrite(request)
+                .thenCompose(found -> parseIfWritable(
+                                request, orNotFound(found).get(0).instance().key())
+                        .thenCompose(requested -> change(request, found, old -> applyUpdate(old, requested, request))));
+    }
+
+    private CompletionStage<String> setHealth(NacosHttpRequest request) {
+        return findForWrite(request).thenCompose(found -> {
+            boolean isHealthy = NamingParams.flag(request, "healthy", "valid")
+                    .orElseGet(() -> NamingParams.requiredFlag(request, "healthy"));
+            return change(request, orNotFound(found), old -> {
+                if (ClusterSettings.isProbed(old)) {
+                    throw new WebException(
+                            400,
+                            "health check is still working, service: "
+                                    + request.service().groupedName()
+                                    + ", cluster: " + NacosInstanceMapper.cluster(old)
+                                    + "; set the healthChecker of the cluster to NONE first");
+                }
+                if (!isHealthy && old.withoutOverrides().status() == InstanceStatus.OUT_OF_SERVICE) {
+                    throw new WebException(
+                            400, "healthy=false is not supported for an instance that has registered as disabled");
+                }
+                return withHealth(old, isHealthy);
+            });
+        });
+    }
+
+    private static Instance withHealth(Instance instance, boolean isHealthy) {
+        return instance.withoutOverrides().status() == InstanceStatus.OUT_OF_SERVICE
+                ? instance
+                : instance.toBuilder()
+                        .status(isHealthy ? InstanceStatus.UP : InstanceStatus.DOWN)
+                        .build();
     }
 
     /**
-     * As in Nacos 2, weight, metadata and {@code enabled} override what the client reports; health is set on the
-     * instance itself.
+     * As in Nacos 2, weight, metadata and {@code enabled} override what the client reports. Nacos does not take the
+     * health from an update, and the maintainer client always sends it; the older routes do, unless probes decide it.
      */
     private static Instance applyUpdate(Instance old, Instance requested, NacosHttpRequest request) {
-        Instance updated = old;
+        Instance updated = NamingParams.flag(request, "healthy")
+                .filter(any -> request.version() < 3 && !ClusterSettings.isProbed(old))
+                .map(isHealthy -> withHealth(old, isHealthy))
+                .orElse(old);
         InstanceStatus reportedStatus = old.withoutOverrides().status();
-        if (!request.param("healthy").isEmpty() && reportedStatus != InstanceStatus.OUT_OF_SERVICE) {
-            updated = updated.toBuilder()
-                    .status(request.booleanParam("healthy") ? InstanceStatus.UP : InstanceStatus.DOWN)
-                    .build();
-        }
         if (!request.param("enabled", "enable").isEmpty()) {
             InstanceStatus enabled = reportedStatus == InstanceStatus.OUT_OF_SERVICE ? InstanceStatus.UP : null;
             updated = requested.status() == InstanceStatus.OUT_OF_SERVICE
@@ -190,9 +251,14 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
     }
 
     private CompletionStage<ObjectNode> get(NacosHttpRequest request) {
-        return findOrThrow(request, Freshness.LOCAL)
-                .thenApply(found -> NacosInstanceMapper.toJson(found, request.service())
-                        .put("service", request.service().groupedName()));
+        return find(request, request.version() == 3 ? Freshness.LINEARIZABLE : Freshness.LOCAL)
+                .thenApply(found -> {
+                    ObjectNode json =
+                            NacosInstanceMapper.toJson(orNotFound(found).get(0), request.service());
+                    return request.version() == 3
+                            ? json
+                            : json.put("service", request.service().groupedName());
+                });
     }
 
     /** The first heartbeat carries the full instance, and re-registers it if it has expired. */
@@ -239,7 +305,12 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         return catalog.find(request.caller(), lookup).thenApply(info -> {
             if (port > 0) {
                 pushes.recordQuery(
-                        request.caller(), lookup, request.reader().client().address(), port);
+                        request.caller(),
+                        lookup,
+                        request.reader().client().address(),
+                        port,
+                        request.param("app"),
+                        request.headers().find("User-Agent").orElse(""));
             }
             return info;
         });

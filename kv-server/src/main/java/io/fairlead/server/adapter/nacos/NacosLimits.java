@@ -39,7 +39,10 @@ final class NacosLimits {
     static final Limit MEMBER_QUERIES = GROUP.number(
             "nacos_concurrent_member_queries", "Number of concurrent requests for the nodes or the listeners", 16, "");
     static final Limit LISTENER_LIST = GROUP.bytes(
-            "nacos_listener_list_bytes", "Size of the list of listeners that one member reports", 2 << 20, "");
+            "nacos_listener_list_bytes",
+            "Size of the list of listeners or subscribers that one member reports",
+            2 << 20,
+            "");
 
     private NacosLimits() {}
 

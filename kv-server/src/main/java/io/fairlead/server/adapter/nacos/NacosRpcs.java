@@ -125,6 +125,11 @@ final class NacosRpcs {
             NacosConnection opened = new NacosConnection(connectionId(caller), responses, memory);
             opened.isForNaming =
                     request.json().path("labels").path("module").asText("").equals("naming");
+            opened.client = new ClientIdentity(
+                    opened.id(),
+                    request.json().path("labels").path("AppName").asText(""),
+                    request.json().path("clientVersion").asText(""));
+            naming.connections().add(opened);
             connection = opened;
             NacosConnection replaced = connections.put(caller.address(), opened);
             if (replaced != null) {
@@ -149,6 +154,7 @@ final class NacosRpcs {
                 return;
             }
             known.onClosed();
+            naming.connections().remove(known);
             connections.remove(caller.address(), known);
             if (!isShuttingDown && !known.isRedirected) {
                 naming.deregisterAll(known);

@@ -23,7 +23,6 @@ record NacosServerRoutes(Replica replica, Duration tokenTtl) {
         for (String path : List.of("/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login")) {
             open.add("POST", path, request -> login(api.authenticator(), request));
         }
-        open.addResultRoutes("GET", request -> completedFuture(status()), "/v1/ns/operator/metrics");
         for (String base : PROBE_BASES) {
             open.addResultRoutes("GET", NacosServerRoutes::ok, base + "/liveness")
                     .addResultRoutes("GET", this::readiness, base + "/readiness");
@@ -96,12 +95,6 @@ record NacosServerRoutes(Replica replica, Duration tokenTtl) {
         return unreadyReason(replica)
                 .<CompletionStage<String>>map(problem -> failedFuture(new WebException(503, problem)))
                 .orElseGet(() -> ok(request));
-    }
-
-    private ObjectNode status() {
-        return unreadyReason(replica)
-                .map(problem -> NacosHttpApi.object().put("status", "DOWN").put("reason", problem))
-                .orElseGet(() -> NacosHttpApi.object().put("status", "UP"));
     }
 
     /** Why writes are rejected, if they are. */

@@ -1,196 +1,172 @@
 package io.fairlead.server.adapter.nacos;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.server.api.http.WebException;
-import io.fairlead.server.limits.WorkerPools;
-import io.fairlead.server.replica.OptimisticUpdate;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.service.registry.Instance;
-import io.fairlead.server.service.registry.InstanceKey;
-import io.fairlead.server.service.registry.RegisteredInstance;
-import io.fairlead.server.service.registry.Service;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import io.fairlead.server.replica.Replica.Length;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
-/** Nacos HTTP routes for services: listings, metadata and subscribers. */
-record NacosServiceRoutes(NacosCatalog catalog, ServiceSubscribers subscribers) {
+/** Nacos HTTP routes that create, change, show and delete one service. */
+record NacosServiceRoutes(Replica replica, NacosCatalog catalog) {
     void addTo(NacosHttpApi api) {
-        String[] service = {"/v1/ns/service", "/v2/ns/service"};
-        api.addResultRoutes("POST", this::put, service)
-                .addResultRoutes("PUT", this::put, service)
-                .addResultRoutes("GET", this::get, service)
+        String[] service = {"/v1/ns/service", "/v2/ns/service", "/v3/admin/ns/service", "/v3/console/ns/service"};
+        api.addResultRoutes("POST", request -> put(request, true), service)
+                .addResultRoutes("PUT", request -> put(request, false), service)
                 .addResultRoutes("DELETE", this::remove, service)
-                .addResultRoutes("GET", request -> listNames(request, "doms"), "/v1/ns/service/list")
-                .addResultRoutes("GET", request -> listNames(request, "services"), "/v2/ns/service/list")
-                .addResultRoutes("GET", this::listSubscribers, "/v1/ns/service/subscribers")
-                .addResultRoutes("GET", this::listSummaries, "/v1/ns/catalog/services")
-                .addResultRoutes("GET", this::listInstances, "/v1/ns/catalog/instances");
+                .addResultRoutes("GET", request -> show(request, this::detail), service)
+                .addResultRoutes("GET", request -> show(request, this::catalogDetail), "/v1/ns/catalog/service")
+                .addResultRoutes(
+                        "GET",
+                        request -> completedFuture(NacosHttpApi.object()
+                                .put("code", 200)
+                                .putNull("message")
+                                .putPOJO("data", List.of("none"))),
+                        "/v1/ns/service/selector/types")
+                .addResultRoutes(
+                        "GET",
+                        request -> completedFuture(List.of("none")),
+                        "/v3/admin/ns/service/selector/types",
+                        "/v3/console/ns/service/selector/types");
     }
 
-    private CompletionStage<String> put(NacosHttpRequest request) {
-        NacosServiceName service = request.service();
+    /** As in Nacos, an update replaces the threshold and the metadata, and keeps the settings of the clusters. */
+    private CompletionStage<String> put(NacosHttpRequest request, boolean isCreation) {
+        NacosServiceName name = request.service();
+        return catalog.metadataStore()
+                .authorizeWrite(request.caller(), name)
+                .thenCompose(allowed ->
+                        NacosAccess.parse(request.longParam("metadata").length(), () -> parse(request, isCreation)))
+                .thenCompose(fields -> catalog.redeclare(request.caller(), name, service -> {
+                    if (isCreation && service.exists()) {
+                        throw NacosError.SERVICE_ALREADY_EXISTS.failure(
+                                "specified service " + name.groupedName() + " already exists!");
+                    }
+                    if (!isCreation && !service.exists()) {
+                        throw notFound(name, request.isConsole() ? 404 : 400);
+                    }
+                    return service.declared().setAll(fields);
+                }))
+                .thenApply(any -> "ok");
+    }
+
+    private static ObjectNode parse(NacosHttpRequest request, boolean isCreation) {
+        NamingParams.checkNoSelector(request);
         double threshold = request.param("protectThreshold").isEmpty() ? 0 : request.doubleParam("protectThreshold");
         if (!(threshold >= 0 && threshold <= 1)) {
             throw new WebException(400, "protectThreshold must be from 0 to 1, not " + threshold);
         }
-        ObjectNode json = NacosHttpApi.object().put("name", service.name()).put("protectThreshold", threshold);
-        ServiceMetadataStore.Entry entry = ServiceMetadataStore.Entry.of(service);
-        return catalog.metadataStore()
-                .authorizeWrite(request.caller(), entry)
-                .thenCompose(allowed -> NacosAccess.parse(
-                        request.longParam("metadata").length(), () -> request.objectParam("metadata")))
-                .thenCompose(metadata ->
-                        catalog.metadataStore().put(request.caller(), entry, json.set("metadata", metadata)))
-                .thenApply(any -> "ok");
+        ObjectNode json =
+                NacosHttpApi.object().put("name", request.service().name()).put("protectThreshold", threshold);
+        NamingParams.metadata(request).forEach(json.putObject("metadata")::put);
+        return isCreation && NamingParams.flag(request, "ephemeral").orElse(false) ? json.put("ephemeral", true) : json;
     }
 
-    private CompletionStage<Collection<RegisteredInstance>> instancesOf(NacosHttpRequest request) {
-        return catalog.snapshot(request.caller(), request.service())
-                .thenApply(snapshot -> snapshot.instances(request.service().key()));
-    }
-
-    private CompletionStage<ObjectNode> get(NacosHttpRequest request) {
-        NacosServiceName service = request.service();
-        return instancesOf(request)
-                .thenCompose(instances -> catalog.metadataStore()
-                        .get(service.key())
-                        .thenCompose(declared -> NacosCatalog.scan(instances.size(), () -> {
-                            if (declared.isEmpty() && instances.isEmpty()) {
-                                throw new WebException(
-                                        400,
-                                        "service not found, namespace: " + service.namespace() + ", serviceName: "
-                                                + service.groupedName());
-                            }
-                            ObjectNode json = NacosHttpApi.object()
-                                    .put("namespaceId", service.namespace())
-                                    .put("groupName", service.group())
-                                    .put("name", service.name())
-                                    .put("protectThreshold", 0.0);
-                            json.putObject("metadata");
-                            json.putObject("selector").put("type", "none");
-                            Map<String, Instance> byCluster = new LinkedHashMap<>();
-                            instances.forEach(one -> byCluster.merge(
-                                    NacosInstanceMapper.cluster(one.instance()),
-                                    one.instance(),
-                                    (a, b) -> a.check() == null ? b : a));
-                            List<Instance> clusters = List.copyOf(byCluster.values());
-                            json.putPOJO("clusters", JsonRenderer.lazy(clusters, NacosServiceRoutes::clusterJson));
-                            return json.setAll(declared);
-                        })));
-    }
-
-    private static ObjectNode clusterJson(Instance member) {
-        ObjectNode json = NacosHttpApi.object().put("name", NacosInstanceMapper.cluster(member));
-        json.set("healthChecker", ClusterHealthCheckers.toJson(member));
-        return json;
+    private static RuntimeException notFound(NacosServiceName name, int status) {
+        return NacosError.SERVICE_NOT_FOUND.failure(status, "service " + name.groupedName() + " not found!");
     }
 
     private CompletionStage<String> remove(NacosHttpRequest request) {
-        NacosServiceName service = request.service();
-        return OptimisticUpdate.run(service.groupedName(), attempt -> {
-            long revision = catalog.metadataStore().revision();
-            return catalog.metadataStore()
-                    .authorizeWrite(request.caller(), ServiceMetadataStore.Entry.of(service))
-                    .thenCompose(allowed -> instancesOf(request))
-                    .thenCompose(instances -> {
-                        if (!instances.isEmpty()) {
-                            throw new WebException(
-                                    400,
-                                    "Service " + service.groupedName()
-                                            + " is not empty: deregister its instances first");
-                        }
-                        return catalog.metadataStore().removeUnused(request.caller(), service, revision);
-                    })
-                    .thenApply(response -> response.getSucceeded() ? Optional.of("ok") : Optional.empty());
+        NacosServiceName name = request.service();
+        // Nacos keeps a service for a while after its last instance has gone, and scripts delete it then.
+        return catalog.metadataStore()
+                .authorizeWrite(request.caller(), name)
+                .thenCompose(allowed -> replica.read(
+                        Caller.SERVER,
+                        Need.NOTHING,
+                        Freshness.LINEARIZABLE,
+                        Length.LONG,
+                        store -> store.lastChange(List.of(name.range())) != 0))
+                .thenCompose(hadInstances -> catalog.redeclare(request.caller(), name, service -> {
+                    if (!service.instances().isEmpty()) {
+                        throw NacosError.SERVICE_DELETE_FAILURE.failure(
+                                "Service " + name.groupedName() + " is not empty: deregister its instances first");
+                    }
+                    if (!service.exists() && !hadInstances) {
+                        throw notFound(name, 400);
+                    }
+                    return NacosHttpApi.object();
+                }))
+                .thenApply(any -> "ok");
+    }
+
+    private CompletionStage<ObjectNode> show(
+            NacosHttpRequest request, BiFunction<NacosHttpRequest, NacosService, ObjectNode> view) {
+        return catalog.service(request.caller(), request.service())
+                .thenCompose(
+                        service -> NacosCatalog.scan(service.instances().size(), () -> view.apply(request, service)));
+    }
+
+    private ObjectNode detail(NacosHttpRequest request, NacosService service) {
+        NacosServiceName name = service.name();
+        if (!(request.isConsole() ? service.orNotFound() : service).exists()) {
+            throw NacosError.SERVICE_NOT_FOUND.failure(
+                    400, "service not found, namespace: " + name.namespace() + ", serviceName: " + name.groupedName());
+        }
+        ObjectNode json = commonFields(service).put("namespaceId", name.namespace());
+        Map<String, ObjectNode> clusters = clusters(request, service);
+        // Version 2 also has the fields of version 1, because earlier releases sent them.
+        if (request.version() < 3) {
+            ArrayNode list = json.put("name", name.name()).putArray("clusters");
+            clusters.forEach((cluster, settings) -> list.add(
+                    settings.deepCopy().retain("healthChecker", "metadata").put("name", cluster)));
+        }
+        if (request.version() == 2) {
+            json.put("namespace", name.namespace());
+        }
+        if (request.version() > 1) {
+            json.put("serviceName", name.name()).put("ephemeral", service.isEphemeral());
+            ObjectNode map = json.putObject("clusterMap");
+            clusters.forEach((cluster, settings) ->
+                    map.set(cluster, settings.put("clusterName", cluster).putNull("hosts")));
+        }
+        return json;
+    }
+
+    private ObjectNode catalogDetail(NacosHttpRequest request, NacosService service) {
+        ObjectNode json = NacosHttpApi.object();
+        json.set(
+                "service",
+                commonFields(service.orNotFound()).put("name", service.name().name()));
+        ArrayNode list = json.putArray("clusters");
+        clusters(request, service).forEach((cluster, settings) -> {
+            ObjectNode item = list.addObject()
+                    .put("serviceName", service.name().groupedName())
+                    .put("name", cluster)
+                    .put("defaultPort", 80);
+            item.set("defaultCheckPort", settings.remove("healthyCheckPort"));
+            item.set("useIPPort4Check", settings.remove("useInstancePortForCheck"));
+            item.setAll(settings);
         });
+        return json;
     }
 
-    private static <T> ObjectNode page(
-            NacosHttpRequest request, String field, Collection<T> all, Function<T, Object> view) {
-        return NacosHttpApi.object()
-                .put("count", all.size())
-                .putPOJO(field, JsonRenderer.lazy(request.page(all), view));
+    static ObjectNode commonFields(NacosService service) {
+        ObjectNode json = NacosHttpApi.object()
+                .put("groupName", service.name().group())
+                .put("protectThreshold", service.protectThreshold());
+        json.putObject("selector").put("type", "none").put("contextType", "NONE");
+        return json.set("metadata", service.metadata());
     }
 
-    private CompletionStage<ObjectNode> listNames(NacosHttpRequest request, String field) {
-        return catalog.serviceNames(
-                        request.caller(), request.namespace(), NacosServiceName.group(request.param("groupName")))
-                .thenApply(names -> page(request, field, names, name -> name));
-    }
-
-    private CompletionStage<ObjectNode> listSubscribers(NacosHttpRequest request) {
-        NacosServiceName service = request.service();
-        KeyRange range = service.range();
-        return instancesOf(request)
-                .thenApply(allowed -> page(
-                        request,
-                        "subscribers",
-                        subscribers.subscribersOf(service.key()).stream()
-                                .filter(one -> one.owner.rights().mayRead(range))
-                                .toList(),
-                        one -> NacosHttpApi.object()
-                                .put("addrStr", one.address)
-                                .put("ip", one.address.substring(0, one.address.lastIndexOf(':')))
-                                .put("namespaceId", service.namespace())
-                                .put("serviceName", service.groupedName())
-                                .put("cluster", one.lookup.clusters())));
-    }
-
-    private CompletionStage<ObjectNode> listSummaries(NacosHttpRequest request) {
-        String namespace = request.namespace();
-        String name = request.param("serviceNameParam");
-        String group = request.param("groupNameParam");
-        return catalog.registry()
-                .list(request.caller(), InstanceKey.ofNamespace(namespace), Freshness.LINEARIZABLE)
-                .thenApplyAsync(
-                        snapshot -> snapshot.services().stream()
-                                .filter(service -> service.key().namespace().equals(namespace)
-                                        && service.name().contains(name)
-                                        && service.key().group().contains(group))
-                                .toList(),
-                        WorkerPools.RENDER) // A summary visits all instances of its service.
-                .thenApply(services -> page(request, "serviceList", services, NacosServiceRoutes::summary));
-    }
-
-    private static ObjectNode summary(Service service) {
-        List<Instance> instances =
-                service.instances().stream().map(RegisteredInstance::instance).toList();
-        return NacosHttpApi.object()
-                .put("name", service.name())
-                .put("groupName", service.key().group())
-                .put("ipCount", instances.size())
-                .put(
-                        "clusterCount",
-                        instances.stream()
-                                .map(NacosInstanceMapper::cluster)
-                                .distinct()
-                                .count())
-                .put(
-                        "healthyInstanceCount",
-                        instances.stream()
-                                .filter(NacosInstanceMapper::isHealthy)
-                                .count());
-    }
-
-    private CompletionStage<ObjectNode> listInstances(NacosHttpRequest request) {
-        String cluster = request.param("clusterName");
-        NacosServiceName service = request.service();
-        return instancesOf(request)
-                .thenCompose(all -> NacosCatalog.scan(
-                        all.size(),
-                        () -> page(
-                                request,
-                                "list",
-                                all.stream()
-                                        .filter(one -> cluster.isEmpty()
-                                                || cluster.equals(NacosInstanceMapper.cluster(one.instance())))
-                                        .toList(),
-                                one -> NacosInstanceMapper.toJson(one, service))));
+    /** Headers often have credentials, so only a caller that may change them sees them. */
+    private Map<String, ObjectNode> clusters(NacosHttpRequest request, NacosService service) {
+        boolean mayWrite =
+                replica.rights(request.caller()).mayWrite(service.name().range());
+        Map<String, ObjectNode> clusters = new TreeMap<>();
+        for (String cluster : service.clusters().keySet()) {
+            ClusterSettings settings = NacosService.settingsIn(service.declared(), cluster);
+            clusters.put(cluster, (mayWrite ? settings : settings.withoutHeaders()).toJson());
+        }
+        return clusters;
     }
 }

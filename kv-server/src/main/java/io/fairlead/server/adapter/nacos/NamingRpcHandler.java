@@ -17,11 +17,15 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
+import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.ServiceKey;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,23 +38,45 @@ final class NamingRpcHandler {
     /** Long enough for a client to notice that its member hangs, connect to another one and register there. */
     private static final long TTL_SECONDS = 30;
 
-    private static final String CONNECTION = "nacos.connection";
-
     private final Replica replica;
     private final NacosAccess access;
     private final Registry registry;
     private final NacosCatalog catalog;
     private final ServiceSubscribers subscribers;
+    private final NamingConnections connections;
 
     /** Identifies a subscription on its connection. */
     private record Subject(ClientOwner owner, ServiceQuery lookup) {}
 
-    NamingRpcHandler(NacosAccess access, NacosCatalog catalog, ServiceSubscribers subscribers) {
+    NamingRpcHandler(
+            NacosAccess access, NacosCatalog catalog, ServiceSubscribers subscribers, NamingConnections connections) {
         this.replica = access.replica();
         this.access = access;
         this.registry = catalog.registry();
         this.catalog = catalog;
         this.subscribers = subscribers;
+        this.connections = connections;
+        registry.addListener(events -> events.forEach(this::onEvent));
+    }
+
+    NamingConnections connections() {
+        return connections;
+    }
+
+    /** Restores an instance at once if a client of another member has replaced it and then left. */
+    private void onEvent(RegistryEvent event) {
+        Instance instance = event.instance().instance();
+        RegisteredInstance before = event.before();
+        String owner = instance.extras().get(NacosInstanceMapper.CONNECTION);
+        if (owner != null && event.kind() == RegistryEvent.Kind.LEFT) {
+            connections
+                    .successor(instance.key(), owner, NamingRpcHandler::isRenewable)
+                    .ifPresent(next -> {
+                        var unused = next.runSequentially(() -> registerAgain(next, instance.key()));
+                    });
+        } else if (owner != null && before != null) {
+            connections.noteReplaced(before.instance(), instance);
+        }
     }
 
     private static NacosServiceName service(NacosGrpcRequest request) {
@@ -65,7 +91,7 @@ final class NamingRpcHandler {
             Instance instance = NacosInstanceMapper.fromJson(service(request), instanceJson);
             done = isDeregistration
                     ? registry.disconnect(request.caller(), instance.key(), "deregistered by its client", any -> true)
-                    : new ClusterHealthCheckers(catalog).register(request.caller(), instance);
+                    : catalog.registerPersistent(request.caller(), instance);
         } else {
             done = replace(connection, request, isDeregistration ? List.of() : List.of(instanceJson));
         }
@@ -87,20 +113,7 @@ final class NamingRpcHandler {
     private CompletionStage<Void> replace(
             NacosConnection connection, NacosGrpcRequest request, Iterable<JsonNode> instanceJson) {
         NacosServiceName service = service(request);
-        Map<InstanceKey, Instance> wanted = new LinkedHashMap<>();
-        for (JsonNode one : instanceJson) {
-            Instance instance = NacosInstanceMapper.fromJson(service, one);
-            wanted.put(
-                    instance.key(),
-                    instance.toBuilder()
-                            .ttlSeconds(TTL_SECONDS)
-                            .extras(Map.of(
-                                    NacosInstanceMapper.CLUSTER,
-                                    NacosInstanceMapper.cluster(instance),
-                                    CONNECTION,
-                                    connection.id()))
-                            .build());
-        }
+        Map<InstanceKey, Instance> wanted = parseEphemeral(connection, service, instanceJson);
         ClientOwner owner = connection.ownerOf(replica, request.caller());
         return connection.update(wanted.values(), () -> {
             List<InstanceKey> obsolete = connection.instances().entrySet().stream()
@@ -136,10 +149,62 @@ final class NamingRpcHandler {
         });
     }
 
+    /** Different instances of a batch can have one address, as Dubbo's protocols do. The later ones get a number. */
+    private static Map<InstanceKey, Instance> parseEphemeral(
+            NacosConnection connection, NacosServiceName service, Iterable<JsonNode> instanceJson) {
+        Map<InstanceKey, Instance> parsed = new LinkedHashMap<>();
+        Map<String, Integer> counts = new HashMap<>();
+        Set<Instance> seen = new HashSet<>();
+        for (JsonNode one : instanceJson) {
+            Instance given = NacosInstanceMapper.fromJson(service, one);
+            if (seen.add(given)) {
+                int number = counts.merge(given.id(), 1, Integer::sum);
+                Map<String, String> extras = new HashMap<>(given.extras());
+                extras.put(NacosInstanceMapper.CONNECTION, connection.id());
+                Instance instance = given.toBuilder()
+                        .id(number == 1 ? given.id() : given.id() + "#" + number)
+                        .ttlSeconds(TTL_SECONDS)
+                        .extras(extras)
+                        .build();
+                parsed.put(instance.key(), instance);
+            }
+        }
+        return parsed;
+    }
+
     private CompletionStage<Void> register(NacosConnection connection, Caller caller, OwnedInstance owned) {
-        return completedFuture(owned.instance())
-                .thenCompose(same -> registry.register(caller, same))
+        Instance instance = owned.instance();
+        return completedFuture(instance.key())
+                .thenCompose(key -> registry.register(caller, key, found -> {
+                    if (found != null) {
+                        connections.noteReplaced(found, instance); // The event may come after the next request.
+                    }
+                    return instance;
+                }))
                 .thenAccept(any -> connection.keep(owned));
+    }
+
+    /** Removes the connection's instance, or replaces it with that of another client with the same address. */
+    private CompletionStage<?> release(NacosConnection connection, Caller caller, InstanceKey key, String reason) {
+        OwnedInstance next = connections
+                .successor(key, connection.id(), NamingRpcHandler::isRenewable)
+                .map(other -> other.instances().get(key))
+                .orElse(null);
+        CompletionStage<?> replaced = next == null
+                ? completedFuture(true)
+                : registry.register(
+                        caller, key, found -> found != null && isOwnedBy(connection, found) ? next.instance() : null);
+        // The other client may have left meanwhile, and found nothing of its own to remove.
+        return replaced.thenCompose(any -> registry.disconnect(
+                caller,
+                key,
+                reason,
+                found -> isOwnedBy(connection, found)
+                        || (next != null
+                                && found.extras().equals(next.instance().extras())
+                                && connections
+                                        .successor(key, connection.id(), owned -> true)
+                                        .isEmpty())));
     }
 
     /** The instances are separate writes. If one fails although the batch was verified, the others are undone. */
@@ -190,8 +255,7 @@ final class NamingRpcHandler {
     }
 
     private CompletionStage<Void> deregister(NacosConnection connection, Caller caller, Stream<InstanceKey> keys) {
-        return allOf(keys.map(key -> registry.disconnect(
-                        caller, key, "deregistered by its client", found -> isOwnedBy(connection, found))
+        return allOf(keys.map(key -> release(connection, caller, key, "deregistered by its client")
                 .thenAccept(any -> connection.forget(key))));
     }
 
@@ -247,12 +311,11 @@ final class NamingRpcHandler {
     /** Deregisters the instances of a closed connection, except those re-registered on another connection. */
     void deregisterAll(NacosConnection connection) {
         var unused = connection.runSequentially(() -> allOf(connection.instances().keySet().stream()
-                .map(key -> registry.disconnect(
-                        Caller.SERVER, key, "Nacos client connection closed", found -> isOwnedBy(connection, found)))));
+                .map(key -> release(connection, Caller.SERVER, key, "Nacos client connection closed"))));
     }
 
     private static boolean isOwnedBy(NacosConnection connection, Instance found) {
-        return connection.id().equals(found.extras().get(CONNECTION));
+        return connection.id().equals(found.extras().get(NacosInstanceMapper.CONNECTION));
     }
 
     CompletionStage<NacosMessage> query(NacosGrpcRequest request) {
@@ -321,7 +384,7 @@ final class NamingRpcHandler {
         private final NacosConnection connection;
 
         GrpcSubscriber(Subject subject, String address, NacosConnection connection) {
-            super(subject.lookup, address, subject.owner);
+            super(subject.lookup, address, subject.owner, connection.client);
             this.subject = subject;
             this.connection = connection;
         }

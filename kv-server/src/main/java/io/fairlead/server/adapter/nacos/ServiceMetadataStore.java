@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
@@ -13,6 +12,7 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
@@ -31,21 +31,17 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
-import io.fairlead.server.service.registry.HealthCheck;
-import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +50,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceMetadataStore {
     private static final String SERVICES = "@sys/nacos/services/";
-
-    /** Within the limits of {@link #SERVICES}. No encoded namespace has this name. */
-    private static final String CHECKERS = SERVICES + "@checkers/";
 
     private static final int BYTES_PER_SCAN = 256 << 10;
     private static final int MAX_FIELDS = 32;
@@ -67,68 +60,27 @@ final class ServiceMetadataStore {
         this.replica = replica;
     }
 
-    private static String groupPrefix(String namespace, String group) {
-        return SERVICES + URLEncoder.encode(namespace, UTF_8) + "/" + URLEncoder.encode(group, UTF_8) + "/";
+    /** The prefix of the records of a namespace, of one of its groups, or of all. */
+    private static String prefix(List<String> scope) {
+        return scope.stream()
+                .map(name -> URLEncoder.encode(name, UTF_8) + "/")
+                .collect(Collectors.joining("", SERVICES, ""));
     }
 
-    private static String serviceKey(ServiceKey service) {
-        return groupPrefix(service.namespace(), service.group()) + service.service();
+    private static String keyOf(ServiceKey service) {
+        return prefix(List.of(service.namespace(), service.group())) + service.service();
     }
 
-    private static String checkerKey(ServiceKey service, String cluster) {
-        return Stream.of(service.namespace(), service.group(), service.service(), cluster)
-                .map(name -> URLEncoder.encode(name, UTF_8))
-                .collect(Collectors.joining("/", CHECKERS, ""));
-    }
-
-    /** The key of a record, and the keys of the service that it describes. */
-    record Entry(String key, List<KeyRange> described) {
-        static Entry of(NacosServiceName service) {
-            return new Entry(serviceKey(service.key()), List.of(service.range()));
-        }
-
-        static Entry ofChecker(NacosServiceName service, String cluster) {
-            return new Entry(checkerKey(service.key(), cluster), List.of(service.range()));
-        }
-    }
-
-    /** Fails unless the caller may write all that a record describes. */
-    CompletionStage<?> authorizeWrite(Caller caller, Entry entry) {
-        CompletionStage<?> allowed = completedFuture(true);
-        if (!mayWriteKey(caller, entry)) {
-            for (KeyRange range : entry.described) {
-                allowed = allowed.thenCompose(any -> replica.require(caller, Need.writing(range)));
-            }
-        }
-        return allowed;
+    /** Fails unless the caller may write the service that a record describes. */
+    CompletionStage<?> authorizeWrite(Caller caller, NacosServiceName service) {
+        return mayWriteKey(caller, service)
+                ? completedFuture(true)
+                : replica.require(caller, Need.writing(service.range()));
     }
 
     /** Roles from before grants existed have a permission on the record itself. */
-    private boolean mayWriteKey(Caller caller, Entry entry) {
-        return replica.rights(caller).mayWrite(KeyRange.of(entry.key.getBytes(UTF_8)));
-    }
-
-    private CompletionStage<TxnResponse> write(Caller caller, Entry entry, TxnRequest.Builder txn) {
-        if (mayWriteKey(caller, entry)) {
-            return StoreOps.transact(replica, caller, txn);
-        }
-        // The log can check only single keys, which is enough to notice a grant that has been revoked meanwhile.
-        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setTxn(txn);
-        entry.described.forEach(range -> write.addPermissionKeys(ByteString.copyFrom(range.from())));
-        return authorizeWrite(caller, entry)
-                .thenCompose(allowed -> AtomicWrites.execute(replica, caller, write.build()));
-    }
-
-    CompletionStage<TxnResponse> put(Caller caller, Entry entry, JsonNode json) {
-        return write(
-                caller,
-                entry,
-                TxnRequest.newBuilder()
-                        .addSuccess(StoreOps.put(entry.key, ByteString.copyFromUtf8(json.toString()), 0)));
-    }
-
-    CompletionStage<TxnResponse> remove(Caller caller, Entry entry) {
-        return write(caller, entry, TxnRequest.newBuilder().addSuccess(StoreOps.delete(entry.key)));
+    private boolean mayWriteKey(Caller caller, NacosServiceName service) {
+        return replica.rights(caller).mayWrite(KeyRange.of(keyOf(service.key()).getBytes(UTF_8)));
     }
 
     /** This member's revision. A read that starts later sees at least this revision. */
@@ -136,81 +88,81 @@ final class ServiceMetadataStore {
         return replica.revision();
     }
 
-    /** Removes a service's metadata, unless one of its instances was written after a revision. */
-    CompletionStage<TxnResponse> removeUnused(Caller caller, NacosServiceName service, long revision) {
-        return write(
-                caller,
-                Entry.of(service),
-                TxnRequest.newBuilder()
-                        .addCompare(StoreOps.unchangedSince(service.range(), revision))
-                        .addSuccess(StoreOps.delete(serviceKey(service.key()))));
-    }
-
     /**
-     * Returns a service's metadata; empty if it has none. This is a local read without a permission check: read the
-     * service first, which authorizes the client and makes this read at least as fresh.
+     * Replaces a record, unless it was written after a revision. An empty one removes it, unless an instance was written
+     * after that revision.
+     *
+     * @param existed whether the record was there when it was read
+     * @return whether it was done
      */
-    CompletionStage<ObjectNode> get(ServiceKey service) {
-        return readService(service, entry -> {
-            parseService(entry);
-            try {
-                return (ObjectNode) RequestJson.parse(entry.getValue().toByteArray());
-            } catch (IOException e) {
-                throw new IllegalArgumentException("not valid JSON", e);
-            }
-        });
+    CompletionStage<Boolean> replace(
+            Caller caller, NacosServiceName service, ObjectNode json, boolean existed, long revision) {
+        String key = keyOf(service.key());
+        TxnRequest.Builder txn = TxnRequest.newBuilder()
+                .addCompare(StoreOps.unchanged(key, revision + 1).toBuilder().setResult(Compare.CompareResult.LESS));
+        if (existed) {
+            txn.addCompare(StoreOps.exists(key));
+        }
+        if (json.isEmpty()) {
+            txn.addCompare(StoreOps.unchangedSince(service.range(), revision)).addSuccess(StoreOps.delete(key));
+        } else {
+            txn.addSuccess(StoreOps.put(key, ByteString.copyFromUtf8(json.toString()), 0));
+        }
+        if (mayWriteKey(caller, service)) {
+            return StoreOps.transact(replica, caller, txn).thenApply(TxnResponse::getSucceeded);
+        }
+        // The log can check only single keys, which is enough to notice a grant that has been revoked meanwhile.
+        AtomicWriteRequest write = AtomicWriteRequest.newBuilder()
+                .setTxn(txn)
+                .addPermissionKeys(ByteString.copyFrom(service.range().from()))
+                .build();
+        return authorizeWrite(caller, service)
+                .thenCompose(allowed -> AtomicWrites.execute(replica, caller, write))
+                .thenApply(TxnResponse::getSucceeded);
     }
 
-    /** The health check of a cluster's persistent instances. No permission is checked. */
-    CompletionStage<Optional<HealthCheck>> checker(ServiceKey service, String cluster) {
-        return replica.read(
-                Caller.SERVER,
-                Need.NOTHING,
-                Freshness.LINEARIZABLE,
-                Length.SHORT,
-                store -> StoreOps.read(store, StoreOps.key(checkerKey(service, cluster))).getKvsList().stream()
-                        .findFirst()
-                        .map(record -> MalformedRecords.parseOrSkip(
-                                "Nacos health checker",
-                                record,
-                                any -> Json.MAPPER.convertValue(parseScalars(any), HealthCheck.class))));
+    /** Returns a service's record; empty if it has none. No permission is checked. */
+    CompletionStage<ObjectNode> get(ServiceKey service, Freshness freshness) {
+        return readService(service, freshness, ServiceMetadataStore::parseWhole);
     }
 
+    private static ObjectNode parseWhole(KeyValue entry) {
+        parseService(entry);
+        try {
+            ObjectNode json = (ObjectNode) RequestJson.parse(entry.getValue().toByteArray());
+            json.path(NacosService.CLUSTERS).forEach(ClusterSettings::fromJson);
+            return json;
+        } catch (IOException e) {
+            throw new IllegalArgumentException("not valid JSON", e);
+        }
+    }
+
+    /** A local read: read the service first, which authorizes the client and makes this read at least as fresh. */
     CompletionStage<Double> protectThreshold(ServiceKey service) {
-        return readService(service, ServiceMetadataStore::parseService)
+        return readService(service, Freshness.LOCAL, ServiceMetadataStore::parseService)
                 .thenApply(json -> json.path("protectThreshold").asDouble(0));
     }
 
-    private CompletionStage<ObjectNode> readService(ServiceKey service, Function<KeyValue, ObjectNode> parser) {
-        return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> {
+    private CompletionStage<ObjectNode> readService(
+            ServiceKey service, Freshness freshness, Function<KeyValue, ObjectNode> parser) {
+        return replica.read(Caller.SERVER, Need.NOTHING, freshness, Length.SHORT, store -> {
             List<KeyValue> found =
-                    StoreOps.read(store, StoreOps.key(serviceKey(service))).getKvsList();
+                    StoreOps.read(store, StoreOps.key(keyOf(service))).getKvsList();
             ObjectNode json =
                     found.isEmpty() ? null : MalformedRecords.parseOrSkip("Nacos service", found.get(0), parser);
             return json == null ? Json.MAPPER.createObjectNode() : json;
         });
     }
 
-    /** The services of a group that were created explicitly and that the caller may read. */
-    CompletionStage<List<String>> serviceNames(Caller caller, String namespace, String group) {
-        Rights rights = replica.rights(caller);
-        boolean mayReadAll = rights.mayRead(InstanceKey.ofGroup(namespace, group));
-        return list(
-                caller,
-                groupPrefix(namespace, group),
-                "Nacos service",
-                name -> mayReadAll || rights.mayReadAny(InstanceKey.ofService(namespace, group, name)),
-                entry -> parseService(entry).path("name").asText());
-    }
-
     /**
-     * Reads a prefix in several short turns. The result counts as memory of the caller's request.
+     * The services that have a record and that the caller may read, without their instances. The records are read in
+     * several short turns, and count as memory of the caller's request.
      *
-     * @param filter is given each key without the prefix
+     * @param scope nothing, a namespace, or a namespace and a group
+     * @param isWhole whether to include their metadata
      */
-    private <T> CompletionStage<List<T>> list(
-            Caller caller, String prefix, String kind, Predicate<String> filter, Function<KeyValue, T> parser) {
-        Listing<T> listing = new Listing<>(prefix, kind, filter, parser);
+    CompletionStage<List<NacosService>> list(Caller caller, List<String> scope, boolean isWhole) {
+        Listing listing = new Listing(prefix(scope), replica.rights(caller), isWhole);
         return listing.readRest()
                 .whenComplete((found, failure) -> listing.account.close())
                 .thenApply(found -> {
@@ -221,24 +173,22 @@ final class ServiceMetadataStore {
                 });
     }
 
-    private final class Listing<T> {
+    private final class Listing {
         private final String prefix;
-        private final String kind;
-        private final Predicate<String> filter;
-        private final Function<KeyValue, T> parser;
+        private final Rights rights;
+        private final boolean isWhole;
         private final MemoryBudget.Account account = replica.memory().open(MemoryBudget.Use.RESPONSES);
-        private final List<T> found = new ArrayList<>();
+        private final List<NacosService> found = new ArrayList<>();
         private @Nullable RangeCursor cursor;
         private long bytes;
 
-        Listing(String prefix, String kind, Predicate<String> filter, Function<KeyValue, T> parser) {
+        Listing(String prefix, Rights rights, boolean isWhole) {
             this.prefix = prefix;
-            this.kind = kind;
-            this.filter = filter;
-            this.parser = parser;
+            this.rights = rights;
+            this.isWhole = isWhole;
         }
 
-        CompletionStage<List<T>> readRest() {
+        CompletionStage<List<NacosService>> readRest() {
             return replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::readSome)
                     .thenCompose(hasMore -> hasMore ? readRest() : completedFuture(found));
         }
@@ -253,18 +203,37 @@ final class ServiceMetadataStore {
                     return false;
                 }
                 read += entry.getSerializedSize();
-                T item = filter.test(entry.getKey().toStringUtf8().substring(prefix.length()))
-                        ? MalformedRecords.parseOrSkip(kind, entry, parser)
-                        : null;
-                if (item != null) {
-                    found.add(item);
-                    bytes += (item instanceof JsonNode ? 512 : 96)
-                            + 2L * item.toString().length();
+                NacosService service = MalformedRecords.parseOrSkip("Nacos service", entry, this::parse);
+                if (service != null && rights.mayReadAny(service.name().range())) {
+                    found.add(service);
+                    bytes += 384L
+                            + 2L * entry.getKey().size()
+                            + (isWhole ? 8L * entry.getValue().size() : 0);
                 }
             }
             replica.memory().checkResponseSize(bytes);
             account.reserve(bytes - account.bytes());
             return true;
+        }
+
+        private NacosService parse(KeyValue entry) {
+            ObjectNode json = isWhole ? parseWhole(entry) : parseService(entry);
+            String[] key =
+                    entry.getKey().toStringUtf8().substring(SERVICES.length()).split("/", 3);
+            NacosServiceName name = new NacosServiceName(
+                    URLDecoder.decode(key[0], UTF_8),
+                    URLDecoder.decode(key[1], UTF_8),
+                    json.path("name").asText());
+            if (!keyOf(name.key()).equals(entry.getKey().toStringUtf8())) {
+                throw new IllegalArgumentException("the namespace or the group in the key is not URL-encoded");
+            }
+            ObjectNode kept = isWhole
+                    ? json
+                    : NacosHttpApi.object()
+                            .put(
+                                    "protectThreshold",
+                                    json.path("protectThreshold").asDouble(0));
+            return new NacosService(name, kept, List.of());
         }
     }
 

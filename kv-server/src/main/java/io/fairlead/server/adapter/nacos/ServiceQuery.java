@@ -14,6 +14,9 @@ import java.util.Set;
  * @param isHttp whether the client uses HTTP; such clients expect the grouped service name and poll periodically
  */
 record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealthy, boolean isHttp) {
+    static final int POLL_CACHE_MILLIS = 3_000;
+    static final int PUSH_CACHE_MILLIS = 10_000;
+
     /**
      * The base of {@code lastRefTime}. Clients discard data that seems older than their own, so it is derived from the
      * revision, which is ordered across members, unlike clocks. Starting in the year 2096 makes it later than any value
@@ -47,7 +50,9 @@ record ServiceQuery(NacosServiceName service, String clusters, boolean onlyHealt
         boolean isProtected = threshold > 0 && !found.isEmpty() && (double) healthy / found.size() <= threshold;
         ObjectNode info = Json.MAPPER.createObjectNode();
         info.put("name", isHttp ? service.groupedName() : service.name());
-        info.put("groupName", service.group()).put("clusters", clusters).put("cacheMillis", isHttp ? 3_000 : 10_000);
+        info.put("groupName", service.group())
+                .put("clusters", clusters)
+                .put("cacheMillis", isHttp ? POLL_CACHE_MILLIS : PUSH_CACHE_MILLIS);
         List<RegisteredInstance> hosts = onlyHealthy && !isProtected
                 ? found.stream()
                         .filter(one -> NacosInstanceMapper.isHealthy(one.instance()))

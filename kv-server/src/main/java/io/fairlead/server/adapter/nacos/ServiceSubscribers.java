@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +48,11 @@ final class ServiceSubscribers {
         final ServiceQuery lookup;
         final String address;
         final ClientOwner owner;
+        final ClientIdentity client;
         private volatile @Nullable PushedState lastPushed;
 
-        Subscriber(ServiceQuery lookup, String address, ClientOwner owner) {
+        Subscriber(ServiceQuery lookup, String address, ClientOwner owner, ClientIdentity client) {
+            this.client = client;
             this.owner = owner;
             this.lookup = lookup;
             this.address = address;
@@ -110,6 +113,10 @@ final class ServiceSubscribers {
 
     Set<Subscriber> subscribersOf(ServiceKey service) {
         return byService.getOrDefault(service, Set.of());
+    }
+
+    Stream<Subscriber> all() {
+        return byService.values().stream().flatMap(Set::stream);
     }
 
     /** Detects changes that produced no event: those in a snapshot from the leader, and those of permissions. */

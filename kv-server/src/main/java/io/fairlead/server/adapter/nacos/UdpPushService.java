@@ -57,7 +57,7 @@ final class UdpPushService {
     }
 
     /** Starts or prolongs pushes. If a limit is reached, the client gets none, and relies on its polls. */
-    void recordQuery(Caller caller, ServiceQuery lookup, String host, int port) {
+    void recordQuery(Caller caller, ServiceQuery lookup, String host, int port, String app, String agent) {
         ClientOwner owner = new ClientOwner(replica, caller);
         Target target = new Target(lookup, host, port, owner.user());
         TargetState known = targets.computeIfPresent(
@@ -72,12 +72,14 @@ final class UdpPushService {
         } catch (LimitExceededException | ReplicaException e) {
             return;
         }
-        Subscriber subscriber = new Subscriber(lookup, host + ":" + port, owner) {
-            @Override
-            void push(List<byte[]> serviceInfo) {
-                send(target, serviceInfo);
-            }
-        };
+        String address = host + ":" + port;
+        Subscriber subscriber =
+                new Subscriber(lookup, address, owner, new ClientIdentity(address + "#true", app, agent)) {
+                    @Override
+                    void push(List<byte[]> serviceInfo) {
+                        send(target, serviceInfo);
+                    }
+                };
         if (targets.putIfAbsent(target, new TargetState(subscriber, release, System.nanoTime())) == null) {
             subscribers.add(subscriber);
         } else {

@@ -19,11 +19,14 @@ final class UnsupportedEndpoints {
     }
 
     private static final List<Reason> REASONS = List.of(
-            new Reason("(cs|ns|core)/(ops|operator)/log", "use --log-level"),
+            new Reason("(cs|core)/ops/log", "use --log-level"),
             new Reason("cs/ops", "there is no database and no local cache of documents"),
             new Reason("cs/capacity", "use quotas for key prefixes"),
             new Reason("cs/metrics", "metrics are not collected from clients"),
             new Reason("cs/communication|ns/(distro|raft)", "members do not use Nacos' internal protocols"),
+            new Reason("ns/(ops|operator|client)/distro", "every member serves every instance"),
+            new Reason("ns/(ops|operator)/push", "pushes are not counted"),
+            new Reason("ns/instance/statuses", "use /v1/ns/instance/statuses?key="),
             new Reason("core/cluster", "change the members with etcdctl member"),
             new Reason("core/ops", "there are no JRaft groups and no ID generators"),
             new Reason("core/loader", "connections are neither listed nor rebalanced"),

@@ -71,16 +71,20 @@ class NacosHttpTest {
 
     @Test
     void below_the_threshold_all_instances_count_as_healthy() {
-        send("POST", "ns/instance", "serviceName=weak&ip=192.0.2.1&port=80&ephemeral=false&clusterName=EAST");
-        send("POST", "ns/instance", "serviceName=weak&ip=192.0.2.2&port=80&ephemeral=false&namespaceId=public");
-        send("PUT", "ns/health/instance", "serviceName=weak&ip=192.0.2.2&port=80&healthy=false");
-        assertThat(list("weak&healthyOnly=true").findValuesAsText("ip")).containsExactly("192.0.2.1");
-        assertThat(list("weak&clusters=DEFAULT").findValuesAsText("ip")).containsExactly("192.0.2.2");
+        send("POST", "ns/service", "serviceName=weak");
+        String unprobed = "serviceName=weak&checkPort=80&useInstancePort4Check=true&healthChecker={\"type\":\"NONE\"}";
+        send("PUT", "ns/cluster", unprobed + "&clusterName=EAST");
+        send("PUT", "ns/cluster", unprobed + "&clusterName=DEFAULT");
+        send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.1&port=80&ephemeral=false&clusterName=EAST");
+        send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.2&port=80&ephemeral=false&namespaceId=public");
+        send("PUT", "ns/health/instance", "serviceName=weak&ip=127.0.0.2&port=80&healthy=false");
+        assertThat(list("weak&healthyOnly=true").findValuesAsText("ip")).containsExactly("127.0.0.1");
+        assertThat(list("weak&clusters=DEFAULT").findValuesAsText("ip")).containsExactly("127.0.0.2");
 
         send("PUT", "ns/service", "serviceName=weak&protectThreshold=0.5");
 
         assertThat(list("weak&healthyOnly=true").findValuesAsText("healthy")).containsExactly("true", "true");
-        assertThat(send("POST", "ns/instance", "serviceName=weak&ip=192.0.2.3").body())
+        assertThat(send("POST", "ns/instance", "serviceName=weak&ip=127.0.0.3").body())
                 .isEqualTo("Param 'port' is required.");
     }
 

@@ -88,7 +88,11 @@ class NacosTeamsTest {
     }
 
     private static void register(String service, String ip) {
-        ok(root, "POST", "ns/instance?ephemeral=false&port=80&serviceName=" + service + "&ip=" + ip);
+        ok(
+                root,
+                "POST",
+                "ns/instance?port=80&serviceName=" + service + "&ip=" + ip
+                        + "&metadata=preserved.heart.beat.timeout=600000,preserved.ip.delete.timeout=600000");
     }
 
     private static void publish(String document, String content) {
@@ -183,7 +187,7 @@ class NacosTeamsTest {
                 "POST ns/instance" + instance,
                 "PUT ns/instance/beat" + instance,
                 "PUT ns/instance" + instance + "&weight=2",
-                "POST ns/service?serviceName=a-web&protectThreshold=0.5",
+                "PUT ns/service?serviceName=a-web&protectThreshold=0.5",
                 "DELETE ns/instance" + instance,
                 "DELETE ns/service?serviceName=a-web")) {
             String[] parts = route.split(" ", 2);
@@ -234,7 +238,7 @@ class NacosTeamsTest {
         String page = "namespaceId=lists&pageSize=1&pageNo=2";
 
         assertThat(ok(token, "GET", "ns/service/list?" + page)).isEqualTo("{\"count\":4,\"doms\":[\"m-1-declared\"]}");
-        assertThat(ok(token, "GET", "ns/catalog/services?" + page)).contains("\"count\":2", "m-2");
+        assertThat(ok(token, "GET", "ns/catalog/services?" + page)).contains("\"count\":4", "m-1-declared");
         assertThat(ok(token, "GET", "cs/configs?search=blur&" + page)).contains("\"totalCount\":2", "m-2");
         assertThat(send(token, "GET", "console/namespaces").json().findValuesAsText("namespace"))
                 .containsExactly("lists");

@@ -90,7 +90,7 @@ class RegistryWritesTest {
                 List.of("POST", "/eureka/apps/SAME", RegistryClient.eureka("SAME", "e")),
                 List.of("PUT", "/v1/agent/service/register", RegistryClient.consul("same", "'TTL':'10m'")),
                 List.of("PUT", "/v1/agent/check/pass/service:same", ""),
-                List.of("POST", "/nacos/v1/ns/instance?serviceName=same&ip=192.0.2.1&port=80&ephemeral=false", ""));
+                List.of("POST", "/nacos/v1/ns/instance?serviceName=same&ip=192.0.2.1&port=80", ""));
         requests.forEach(request -> assertThat(entriesOf(request.get(0), request.get(1), request.get(2)))
                 .as("first %s", request)
                 .isEqualTo(1));

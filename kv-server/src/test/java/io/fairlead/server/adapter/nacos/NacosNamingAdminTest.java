@@ -1,0 +1,278 @@
+package io.fairlead.server.adapter.nacos;
+
+import static io.fairlead.server.AdapterSupport.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alibaba.nacos.api.NacosFactory;
+import com.alibaba.nacos.api.naming.NamingMaintainService;
+import com.alibaba.nacos.api.naming.NamingService;
+import com.alibaba.nacos.api.naming.pojo.Instance;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.fairlead.server.FreePort;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.TestMember;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The admin API of Nacos' naming module. Persistent instances are probed, so they have loopback addresses. */
+@Timeout(180)
+class NacosNamingAdminTest {
+    private static final String OFFSET = "nacos.server.grpc.port.offset";
+    private static final String V3 = "v3/admin/ns/";
+
+    private static TestMember member;
+    private static HttpTester http;
+
+    @BeforeAll
+    static void start() throws IOException {
+        System.setProperty(OFFSET, "0");
+        member = new TestMember("--registry-check-allow=127.0.0.1");
+        http = new HttpTester(member.port());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        System.clearProperty(OFFSET);
+        member.close();
+    }
+
+    private static Answer send(String method, String path) {
+        return http.send(method, "/nacos/" + path);
+    }
+
+    private static Answer ok(String method, String path) {
+        Answer answer = send(method, path);
+        assertThat(answer.status()).as(path + ": " + answer.body()).isEqualTo(200);
+        return answer;
+    }
+
+    private static JsonNode data(String path) {
+        return ok("GET", path).json().get("data");
+    }
+
+    private static String error(String method, String path) {
+        Answer answer = send(method, path);
+        return answer.status() + " " + answer.json().get("code");
+    }
+
+    private static String json(String text) {
+        return URLEncoder.encode(text.replace('\'', '"'), UTF_8);
+    }
+
+    private static String cluster(String service, String checker) {
+        return V3 + "cluster?clusterName=DEFAULT&checkPort=80&useInstancePort4Check=true&serviceName=" + service
+                + "&healthChecker=" + json(checker);
+    }
+
+    private static String outputOf(String service) {
+        return http.send("GET", "/registry/v1/services/" + service)
+                .json()
+                .at("/instances/0/checks/0/output")
+                .asText();
+    }
+
+    @Test
+    void a_service_is_created_once_and_listed_without_instances() {
+        String service = "service?namespaceId=life&groupName=G&serviceName=Pay";
+        assertThat(error("PUT", V3 + service)).isEqualTo("400 21008");
+        ok("POST", V3 + service + "&protectThreshold=0.5&metadata=a=1");
+        assertThat(error("POST", "v2/ns/" + service)).isEqualTo("400 21007");
+        assertThat(error("PUT", V3 + service + "&selector=" + json("{'type':'label'}")))
+                .isEqualTo("400 21006");
+        assertThat(data("v2/ns/" + service).toString()).contains("\"serviceName\":\"Pay\"", "clusterMap", "0.5");
+
+        String list = V3 + "service/list?namespaceId=life&serviceNameParam=";
+        assertThat(data(list + "P.y").findValuesAsText("name")).containsExactly("Pay");
+        assertThat(data(list + "&ignoreEmptyService=true").get("totalCount").asInt())
+                .isZero();
+        assertThat(error("GET", list + "(")).isEqualTo("400 20002");
+
+        String instance = V3 + "instance?namespaceId=life&groupName=G&serviceName=Pay&ip=127.0.0.1&port=80";
+        assertThat(error("POST", instance + "&weight=10001")).isEqualTo("400 21001");
+        ok("POST", instance);
+        assertThat(ok("GET", "v1/ns/catalog/services?namespaceId=life&withInstances=true")
+                        .json()
+                        .at("/0/clusterMap/DEFAULT/hosts/0/valid")
+                        .asBoolean())
+                .isTrue();
+        assertThat(error("DELETE", V3 + service)).isEqualTo("400 21009");
+        ok("DELETE", instance);
+        ok("DELETE", V3 + service);
+        assertThat(error("GET", V3 + service)).isEqualTo("400 21008");
+        assertThat(error("DELETE", V3 + "service?serviceName=never")).isEqualTo("400 21008");
+    }
+
+    @Test
+    void metadata_updates_are_laid_over_what_the_instance_reports() {
+        String instance = "instance?serviceName=labels&ip=127.0.0.1&port=";
+        String batch = "instance/metadata/batch?serviceName=labels&metadata=";
+        ok("POST", "v1/ns/" + instance + "1&metadata=own=1");
+        ok("POST", "v1/ns/" + instance + "2");
+        ok("PUT", "v1/ns/" + instance + "1&metadata=put=1");
+        assertThat(ok("PUT", "v1/ns/" + batch + "all=1").json().get("updated")).hasSize(2);
+        assertThat(data(V3 + instance + 1).get("metadata")).hasToString("{\"all\":\"1\",\"own\":\"1\",\"put\":\"1\"}");
+
+        String first = "&instances=" + json("[{'ip':'127.0.0.1','port':1},{'ip':'127.0.0.1','port':9}]");
+        assertThat(ok("DELETE", V3 + batch + "all=,own=" + first).json().at("/data/updated"))
+                .hasToString("[\"127.0.0.1:1:unknown:DEFAULT:ephemeral\"]");
+        assertThat(error("PUT", V3 + batch + "bad=1&instances=x")).isEqualTo("400 20002");
+        assertThat(data(V3 + instance + 1).get("metadata")).hasToString("{\"own\":\"1\",\"put\":\"1\"}");
+        assertThat(data(V3 + instance + 2).get("metadata")).hasToString("{\"all\":\"1\"}");
+    }
+
+    @Test
+    void a_persistent_instance_is_probed_until_its_cluster_has_no_checker() throws IOException {
+        String address = "?serviceName=db&ephemeral=false&ip=127.0.0.1&port=" + FreePort.next();
+        ok("POST", "v1/ns/instance" + address);
+        eventually(
+                () -> assertThat(data(V3 + "instance" + address).get("healthy").asBoolean())
+                        .isFalse());
+        assertThat(send("PUT", "v1/ns/health/instance" + address + "&healthy=true")
+                        .body())
+                .startsWith("health check is still working");
+        assertThat(send("PUT", cluster("db", "{'type':'MYSQL'}")).body()).contains("'MYSQL' is not supported");
+
+        ok("PUT", cluster("db", "{'type':'NONE'}"));
+        ok("PUT", V3 + "service?serviceName=db&metadata=a=1");
+        ok("POST", "v1/ns/instance" + address);
+        for (boolean isHealthy : List.of(true, false)) {
+            ok("PUT", V3 + "health/instance" + address + "&healthy=" + isHealthy);
+            assertThat(data(V3 + "instance" + address).get("healthy").asBoolean())
+                    .isEqualTo(isHealthy);
+        }
+    }
+
+    @Test
+    void a_probe_sends_the_headers_and_decides_the_health() throws IOException {
+        HttpServer target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        target.createContext("/up", exchange -> {
+            exchange.sendResponseHeaders(
+                    "secret".equals(exchange.getRequestHeaders().getFirst("Key")) ? 200 : 403, -1);
+            exchange.close();
+        });
+        target.start();
+        try {
+            String instance = V3 + "instance?serviceName=web&ephemeral=false&healthy=false&ip=127.0.0.1&port="
+                    + target.getAddress().getPort();
+            ok("POST", instance);
+            eventually(
+                    () -> assertThat(data(instance).get("healthy").asBoolean()).isTrue());
+
+            ok("PUT", cluster("web", "{'type':'HTTP','path':'/up'}"));
+            eventually(() -> assertThat(outputOf("web")).contains("403"));
+            ok("PUT", cluster("web", "{'type':'HTTP','path':'/up?x','headers':'Key: secret|Other:1'}"));
+            eventually(() -> assertThat(outputOf("web")).contains("200"));
+
+            long revision = revisionOf("web");
+            ok("POST", instance.replace("&healthy=false", ""));
+            assertThat(revisionOf("web")).isEqualTo(revision);
+            assertThat(http.send("GET", "/registry/v1/services/web").body()).doesNotContain("secret");
+        } finally {
+            target.stop(0);
+        }
+    }
+
+    private static long revisionOf(String service) {
+        return http.send("GET", "/registry/v1/services/" + service)
+                .json()
+                .at("/instances/0/revision")
+                .asLong();
+    }
+
+    @Test
+    void a_switch_cannot_be_changed_and_says_so() {
+        assertThat(data(V3 + "ops/switches").get("healthCheckEnabled").asBoolean())
+                .isTrue();
+        assertThat(error("PUT", V3 + "ops/switches?entry=healthCheckEnabled&value=false"))
+                .isEqualTo("501 40001");
+        assertThat(error("PUT", V3 + "ops/log?logName=other&logLevel=INFO")).isEqualTo("400 20002");
+        assertThat(ok("GET", "v1/ns/operator/metrics?onlyStatus=false").body()).contains("UP", "clientCount");
+    }
+
+    private static Instance instance(String protocol) {
+        Instance instance = new Instance();
+        instance.setIp("127.0.0.1");
+        instance.setPort(20880);
+        instance.setInstanceId("id-" + protocol);
+        instance.setMetadata(new HashMap<>(Map.of("protocol", protocol)));
+        return instance;
+    }
+
+    private static List<String> idsOf(String service) {
+        return ok("GET", "v1/ns/instance/list?serviceName=" + service).json().findValuesAsText("instanceId");
+    }
+
+    @Test
+    void instances_and_clients_can_share_an_address() throws Exception {
+        NamingService older = NacosFactory.createNamingService("127.0.0.1:" + member.port());
+        NamingService newer = NacosFactory.createNamingService("127.0.0.1:" + member.port());
+        try {
+            older.batchRegisterInstance("batch", "DEFAULT_GROUP", List.of(instance("dubbo"), instance("tri")));
+            assertThat(idsOf("batch")).containsExactly("id-dubbo", "id-tri");
+            ok("PUT", "v1/ns/instance?serviceName=batch&ip=127.0.0.1&port=20880&enabled=false");
+            assertThat(idsOf("batch")).isEmpty();
+
+            older.registerInstance("shared", instance("older"));
+            newer.registerInstance("shared", instance("newer"));
+            newer.deregisterInstance("shared", instance("newer"));
+            assertThat(idsOf("shared")).containsExactly("id-older");
+            newer.registerInstance("shared", instance("newer"));
+            older.deregisterInstance("shared", instance("older"));
+            assertThat(idsOf("shared")).containsExactly("id-newer");
+
+            newer.getAllInstances("batch");
+            String id = data(V3 + "client/service/publisher/list?serviceName=shared")
+                    .at("/0/clientId")
+                    .asText();
+            assertThat(data("v2/ns/client/list").toString()).contains(id);
+            assertThat(data(V3 + "client?clientId=" + id).get("version").asText())
+                    .startsWith("Nacos-Java-Client");
+            assertThat(data(V3 + "client/subscribe/list?clientId=" + id).findValuesAsText("serviceName"))
+                    .containsExactly("batch");
+            assertThat(data(V3 + "service/subscribers?serviceName=batch")
+                            .get("totalCount")
+                            .asInt())
+                    .isEqualTo(1);
+
+            newer.deregisterInstance("shared", instance("newer"));
+            assertThat(idsOf("shared")).isEmpty();
+        } finally {
+            older.shutDown();
+            newer.shutDown();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Applications still use it.
+    void the_maintain_service_of_the_java_client_works() throws Exception {
+        NamingMaintainService admin = NacosFactory.createMaintainService("127.0.0.1:" + member.port());
+        try {
+            admin.createService("kept", "G", 0.25f);
+            assertThatThrownBy(() -> admin.createService("kept", "G")).hasMessageContaining("already exists");
+            admin.updateService("kept", "G", 0.5f, Map.of("a", "1"));
+            assertThat(admin.queryService("kept", "G").getMetadata()).containsEntry("a", "1");
+
+            String instance = V3 + "instance?groupName=G&serviceName=kept&ip=127.0.0.1&port=20880";
+            ok("POST", instance + "&metadata=own=1");
+            admin.updateInstance("kept", "G", instance("tri"));
+            assertThat(data(instance).get("metadata")).hasToString("{\"own\":\"1\",\"protocol\":\"tri\"}");
+            ok("DELETE", instance);
+            assertThat(admin.deleteService("kept", "G")).isTrue();
+        } finally {
+            admin.shutDown();
+        }
+    }
+}
