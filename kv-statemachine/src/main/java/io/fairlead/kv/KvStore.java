@@ -47,6 +47,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The read API of the store. Every call sees the complete state after some batch of commands. That state is at least as
@@ -85,6 +86,9 @@ public final class KvStore {
     private final Object alarmLock = new Object();
     private Consumer<List<AlarmMember>> alarmListener = alarms -> {};
     private volatile ComparisonListener comparisonListener = ComparisonListener.NONE;
+    private volatile @Nullable RevisionHash lastHash;
+
+    private record RevisionHash(long revision, long compacted, int hash) {}
 
     /**
      * Creates a store that reads from {@code views}.
@@ -237,6 +241,8 @@ public final class KvStore {
      * Hashes all changes up to a revision, as etcd does. The body is that of a {@code HashKVResponse}. This can take a
      * long time, so do not call it on an event loop.
      *
+     * <p>As in etcd, a compaction at a revision that was just hashed does not change the hash of that revision.
+     *
      * @param revision the last revision to include; 0 for the current revision
      */
     public KvResult hashKv(long revision) {
@@ -248,9 +254,14 @@ public final class KvStore {
                 return KvResult.failed(wrong.get());
             }
             long at = revision <= 0 ? newest : revision;
+            RevisionHash hash = lastHash;
+            if (hash == null || hash.revision() != at || at != compacted) {
+                hash = new RevisionHash(at, compacted, StoreHash.hashKv(view, at));
+                lastHash = hash;
+            }
             ProtoWriter out = new ProtoWriter(32);
-            out.int64(HASH, Integer.toUnsignedLong(StoreHash.hashKv(view, at)));
-            out.int64(COMPACT_REVISION, compacted);
+            out.int64(HASH, Integer.toUnsignedLong(hash.hash()));
+            out.int64(COMPACT_REVISION, hash.compacted());
             out.int64(HASH_REVISION, at);
             return KvResult.of(newest, out.toByteArray());
         });

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,19 @@ class PastReadsTest {
                                 .filter(version -> version.getKey().equals(bytes(key)))
                                 .toList());
             }
+        }
+    }
+
+    @Test
+    void compaction_keeps_the_hash_of_its_own_revision() {
+        try (TestStore store = new TestStore(directory)) {
+            change(store, new Random(4), 50);
+            byte[] before = store.store().hashKv(20).body();
+
+            store.compact(20);
+            store.store().compacted(20).toCompletableFuture().join();
+
+            assertThat(store.store().hashKv(20).body()).isEqualTo(before);
         }
     }
 

@@ -158,6 +158,12 @@ public final class StoreComparer implements AutoCloseable {
                 .handle((done, failure) -> {
                     if (failure != null) {
                         worker.schedule(PAUSE_NANOS, () -> answer(hash));
+                    } else {
+                        LOG.info(
+                                "finished {} of this member: index={} hash={}",
+                                times.behindCompactions().isZero() ? "corruption check" : "compaction hash check",
+                                hash.getIndex(),
+                                Long.toHexString(hash.getHash()));
                     }
                     return true;
                 });

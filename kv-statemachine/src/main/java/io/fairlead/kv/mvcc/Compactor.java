@@ -164,7 +164,10 @@ public final class Compactor {
             if (reached < target) {
                 long rest = restNanos(System.nanoTime() - beganNanos, ofOthers);
                 var unused = executor.schedule(() -> step(target, false), rest, TimeUnit.NANOSECONDS);
-            } else if (deletedBytes > Math.max(LITTLE_BYTES, db.sizeBytes() / 4)) {
+                return;
+            }
+            LOG.info("finished scheduled compaction: revision={}", target);
+            if (deletedBytes > Math.max(LITTLE_BYTES, db.sizeBytes() / 4)) {
                 rewrite();
             }
         } catch (RuntimeException e) {
