@@ -7,6 +7,7 @@ checked=
 [ ! -s "$classes" ] || read -r checked <"$home/lib/kvctl.java" || checked=
 if [ "$checked" -ef "$(command -v "$java")" ]; then # the same file, by any path
   # bin/faster-start has already checked this Java. Skipping the check saves 0.1 s.
+  . "$home/bin/locale.sh"
   CLASSPATH=$(printf '%s:' "$home"/lib/*.jar)
   CLASSPATH=${CLASSPATH%:}
   export CLASSPATH

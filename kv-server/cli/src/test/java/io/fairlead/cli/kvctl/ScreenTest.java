@@ -41,7 +41,7 @@ class ScreenTest {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "there is no /usr/bin/script: install util-linux");
         // Copies: kvctl follows links to find its library.
         Path bin = Files.createDirectory(home.resolve("bin"));
-        for (String script : List.of("kvctl", "kvctl.sh", "java.sh")) {
+        for (String script : List.of("kvctl", "kvctl.sh", "java.sh", "locale.sh")) {
             Files.copy(
                     Path.of("../dist/src/dist/bin", script), bin.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
