@@ -25,7 +25,7 @@ public final class Main {
      * Shortens the JVM's DNS cache. By default it keeps addresses for 30 seconds and failures for 10, but members in
      * pods and containers restart under the same name with a new address.
      */
-    private static void shortenDnsCache() {
+    static void shortenDnsCache() {
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
