@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Settings of the cluster and its store. They have the same meaning as in etcd.
  *
- * @param forceNewCluster whether to start only if this member is the only voter
+ * @param forceNewCluster whether this member must be the only voter; {@code bin/etcd} removes the others first
  * @param strictReconfigCheck whether membership changes that could cause quorum loss are rejected
  * @param maxLearners the maximum number of learners
  * @param quotaBackendBytes how large the store may grow: 0 for etcd's default, 2 GiB; negative for no limit
@@ -22,6 +22,7 @@ import java.util.List;
  * @param checkedNetworks CIDR ranges that health checks may probe in addition to the default
  * @param backups settings of this member's periodic backups
  * @param compactsAtQuota whether the oldest history is compacted when the store approaches its quota
+ * @param reconfigHealthInterval how long a member must have been connected before the strict check counts it as healthy
  */
 public record ClusterRules(
         boolean forceNewCluster,
@@ -36,7 +37,8 @@ public record ClusterRules(
         Duration compactHashCheckInterval,
         List<String> checkedNetworks,
         BackupRules backups,
-        boolean compactsAtQuota) {
+        boolean compactsAtQuota,
+        Duration reconfigHealthInterval) {
 
     /** Rules under which only {@code autoCompactionRetention} compacts history, as in etcd. */
     public ClusterRules(
@@ -65,7 +67,8 @@ public record ClusterRules(
                 compactHashCheckInterval,
                 checkedNetworks,
                 backups,
-                false);
+                false,
+                Duration.ZERO);
     }
 
     /** The unit in which history retention is measured. */
@@ -108,5 +111,6 @@ public record ClusterRules(
             Duration.ofMinutes(1),
             List.of(),
             BackupRules.DEFAULTS,
-            true);
+            true,
+            Duration.ZERO);
 }

@@ -11,10 +11,12 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
+import io.fairlead.raft.netty.PeerStats;
 import io.fairlead.raft.spi.Metrics;
 import io.fairlead.raft.spi.Transport;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
+import io.fairlead.server.ClusterMember;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Version;
 import io.fairlead.server.logging.KnownNames;
@@ -32,9 +34,11 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -55,6 +59,7 @@ public record ConsensusLayer(
         Members members,
         PeerHttpHandler peerHandler,
         LatencyTracker latencies,
+        Supplier<Map<Long, PeerStats>> peerStats,
         BiConsumer<Long, String> onMemberName) {
     private static final Logger LOG = LoggerFactory.getLogger(ConsensusLayer.class);
     private static final Duration MIN_LEADER_WAIT = Duration.ofSeconds(1);
@@ -99,9 +104,13 @@ public record ConsensusLayer(
                 tls.peers().isPresent() ? "https://" : "http://",
                 isUpgradedFromPreview);
         membersFuture.complete(members);
+        peerHandler.add(
+                PeerHttpHandler.MEMBER_ID,
+                query -> CompletableFuture.completedFuture(Long.toUnsignedString(group.memberId())));
         MemberMetrics.register(registry, group, transport::peerStats);
         group.addListener(new LeaderLossLogger(group, config.electionTimeout()));
-        group.addListener(new PeerAddressUpdater(group, config.self().address(), machine.store()::featureLevel));
+        group.addListener(
+                new PeerAddressUpdater(group, config.self().address(), machine.store()::featureLevel, tls.peers()));
         identity.peers().forEach(node::addPeer);
         cluster.forEachName(onMemberName);
         node.start();
@@ -115,6 +124,7 @@ public record ConsensusLayer(
                 members,
                 peerHandler,
                 latencies,
+                transport::peerStats,
                 onMemberName.andThen((id, name) -> persistName(cluster, id, name)));
     }
 
@@ -230,13 +240,15 @@ public record ConsensusLayer(
                 .build();
     }
 
+    /** The initial members; none unless the options are those from which the IDs were derived. */
     private static Membership membership(ServerConfig config) {
-        List<io.fairlead.raft.message.Member> voters =
-                config.joining() || !config.members().contains(config.self())
-                        ? List.of()
-                        : config.members().stream()
-                                .map(member -> io.fairlead.raft.message.Member.of(member.id(), member.address()))
-                                .toList();
+        List<io.fairlead.raft.message.Member> voters = config.joining()
+                        || !config.members().contains(config.self())
+                        || ClusterMember.clusterId(config.members()) != config.clusterId()
+                ? List.of()
+                : config.members().stream()
+                        .map(member -> io.fairlead.raft.message.Member.of(member.id(), member.address()))
+                        .toList();
         return new Membership(voters, List.of());
     }
 }

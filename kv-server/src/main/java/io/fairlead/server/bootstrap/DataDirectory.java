@@ -6,7 +6,7 @@ import io.fairlead.raft.Survivor;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.storage.MemberFile;
 import io.fairlead.raft.storage.NioDisk;
-import io.fairlead.server.ClusterMember;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.Remedy;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
@@ -284,38 +284,40 @@ public final class DataDirectory {
         if (stored.clusterId() == options.clusterId() && stored.memberId() == configuredId) {
             return options;
         }
-        Configuration members = Survivor.in(path).groups().stream()
+        Configuration members = storedMembers(path);
+        ClusterFile cluster = ClusterFile.read(path);
+        boolean hasOwnName = cluster.hasName(stored.memberId(), options.name());
+        if (!hasOwnName && stored.memberId() != configuredId && members.contains(configuredId)) {
+            List<String> urls = members.member(stored.memberId())
+                    .map(member ->
+                            HostPort.urlsOf(member.address(), given.listenPeer().isSecure()))
+                    .orElse(List.of("another address"));
+            throw new StartException("the data directory " + path + " belongs to the member at "
+                    + String.join(",", urls) + ", not to '" + options.name() + "' at "
+                    + options.self().peerUrls()
+                    + ": give each member its own --data-dir");
+        }
+        // A corrupt log, and that of a member that is still joining, may have no members.
+        if (members.members().isEmpty() && !hasOwnName && !options.joining()) {
+            return options; // The first start has not finished. Refused when the node is opened.
+        }
+        if (!cluster.hasToken(options.clusterToken()).orElse(true)) {
+            LOG.warn("ignoring --initial-cluster-token, which differs from that of the first start; to create a new"
+                    + " cluster, use an empty data directory");
+        }
+        LOG.info(
+                "using the IDs in the data directory, because --initial-* options apply only to the first start: member={} cluster={}",
+                Long.toHexString(stored.memberId()),
+                Long.toHexString(stored.clusterId()));
+        return options.withIds(stored.clusterId(), stored.memberId());
+    }
+
+    /** The newest membership in the log; empty if there is none. */
+    static Configuration storedMembers(Path path) throws IOException {
+        return Survivor.in(path).groups().stream()
                 .filter(group -> group.last().index() > 0)
                 .map(Survivor.GroupState::configuration)
                 .findFirst()
                 .orElse(Configuration.empty());
-        String address = members.member(stored.memberId())
-                .map(member -> "http://" + member.address())
-                .orElse("");
-        String token = options.clusterToken();
-        ClusterFile cluster = ClusterFile.read(path);
-        // The readable part of a corrupt log may end before this member was added.
-        if (address.isEmpty()
-                && cluster.hasToken(token).orElse(false)
-                && cluster.hasName(stored.memberId(), options.name())) {
-            return options.withIds(stored.clusterId(), stored.memberId());
-        }
-        if (stored.memberId() != configuredId && members.contains(configuredId)) {
-            throw new StartException("the data directory " + path + " belongs to the member at " + address
-                    + ", not to '" + options.name() + "' at " + options.self().peerUrls()
-                    + ": give each member its own --data-dir");
-        }
-
-        boolean isOfThisCluster = stored.memberId() == configuredId
-                || cluster.hasToken(token)
-                        .orElse(ClusterMember.of("", List.of(address), token).id() == stored.memberId());
-        if (members.members().isEmpty() || !isOfThisCluster) {
-            return options; // Refused when the node is opened.
-        }
-        LOG.info(
-                "peer URLs have changed since the first start; keeping the stored member ID: member={} cluster={}",
-                Long.toHexString(stored.memberId()),
-                Long.toHexString(stored.clusterId()));
-        return options.withIds(stored.clusterId(), stored.memberId());
     }
 }

@@ -1,6 +1,7 @@
 package io.fairlead.server.bootstrap;
 
 import io.fairlead.kv.rocks.StorageException;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.members.PeerHealthProbe;
 import io.fairlead.server.tls.TlsPort;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +38,14 @@ public final class StoreResync {
         Optional<TlsPort> tls = TlsContexts.open(options).peers();
         ServerConfig config = MemberIdentity.resolve(DataDirectory.withStoredIds(options), tls)
                 .config();
-        List<String> urls = config.members().stream()
+        Stream<String> recorded = DataDirectory.storedMembers(config.dataDirectory()).members().stream()
                 .filter(member -> member.id() != config.self().id())
-                .flatMap(member -> member.peerUrls().stream())
-                .toList();
+                .flatMap(member -> HostPort.urlsOf(member.address(), tls.isPresent()).stream());
+        // The options have the current addresses if all members have moved.
+        Stream<String> configured = config.members().stream()
+                .filter(member -> !member.name().equals(config.name()))
+                .flatMap(member -> member.peerUrls().stream());
+        List<String> urls = Stream.concat(recorded, configured).distinct().toList();
         PeerHealthProbe probe = new PeerHealthProbe(config.self().id(), config.clusterId(), urls, tls);
         long startNanos = System.nanoTime();
         int successes = 0;

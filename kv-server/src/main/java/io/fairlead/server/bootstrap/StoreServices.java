@@ -21,6 +21,7 @@ import io.fairlead.server.members.LearnerPromoter;
 import io.fairlead.server.members.Members;
 import io.fairlead.server.members.MembershipCoordinator;
 import io.fairlead.server.members.MembershipPolicy;
+import io.fairlead.server.members.VoterHealth;
 import io.fairlead.server.replica.Audit;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.SlowCalls;
@@ -115,7 +116,12 @@ public record StoreServices(
                 consensus.members(),
                 new MembershipPolicy(rules.strictReconfigCheck(), rules.maxLearners()),
                 new SecureRandom()::nextLong,
-                consensus.raft().requestTimeout());
+                consensus.raft().requestTimeout(),
+                new VoterHealth(
+                        consensus.group(),
+                        consensus.peerStats(),
+                        consensus.raft().leaderPatience(),
+                        rules.reconfigHealthInterval()));
         consensus
                 .group()
                 .answerAsLeader(request -> request.get(request.position()) == Members.FORMAT

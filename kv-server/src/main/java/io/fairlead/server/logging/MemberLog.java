@@ -67,6 +67,8 @@ public final class MemberLog extends ContextAwareBase implements Configurator {
         repeats.addAppender(console);
         repeats.start();
         context.getLogger("io.netty").setLevel(Level.WARN);
+        // Warns in every container without a network interface. Netty needs the address only for the IDs of channels.
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         context.getLogger("io.vertx").setLevel(Level.WARN);
         // Logs malformed input and broken connections at ERROR, so any client could fill the disk.
         context.getLogger("io.vertx.core.net.impl.ConnectionBase").setLevel(Level.OFF);

@@ -49,6 +49,7 @@ public final class MembershipCoordinator {
     private final MembershipPolicy rules;
     private final LongSupplier ids;
     private final long timeoutNanos;
+    private final VoterHealth health;
 
     /**
      * Creates the coordinator for {@code group}.
@@ -57,12 +58,18 @@ public final class MembershipCoordinator {
      * @param timeout how long a change may wait for a concurrent one
      */
     public MembershipCoordinator(
-            RaftGroup<KvResult> group, Members members, MembershipPolicy rules, LongSupplier ids, Duration timeout) {
+            RaftGroup<KvResult> group,
+            Members members,
+            MembershipPolicy rules,
+            LongSupplier ids,
+            Duration timeout,
+            VoterHealth health) {
         this.group = group;
         this.members = members;
         this.rules = rules;
         this.ids = ids;
         this.timeoutNanos = timeout.toNanos();
+        this.health = health;
     }
 
     /** Handles a request sent by {@link Members#change}, and returns the encoded result. */
@@ -189,7 +196,11 @@ public final class MembershipCoordinator {
         }
         List<Member> learners = members(current, current.learners());
         learners.add(isLearner ? new Member(id, address, 0, 0) : LearnerPromoter.autoPromotedLearner(id, address));
-        return change(id, new Membership(members(current, current.voters()), learners), version);
+        long added = id;
+        return health.of(current).thenCompose(voters -> {
+            rules.checkQuorumAfterAdding(voters);
+            return change(added, new Membership(members(current, current.voters()), learners), version);
+        });
     }
 
     private CompletionStage<ByteBuffer> remove(
@@ -198,7 +209,13 @@ public final class MembershipCoordinator {
             List<io.fairlead.kv.proto.Member> known,
             long version) {
         rules.checkCanRemove(leaving, known);
-        long id = leaving.getID();
+        return health.of(current).thenCompose(voters -> {
+            rules.checkQuorumAfterRemoving(leaving.getID(), voters);
+            return remove(leaving.getID(), current, version);
+        });
+    }
+
+    private CompletionStage<ByteBuffer> remove(long id, Configuration current, long version) {
         if (id == group.memberId() && current.voters().size() > 1) {
             // The next leader removes this member, because it stays in the cluster and can respond.
             return group.transferLeadership(0).thenApply(none -> {

@@ -30,6 +30,27 @@ public record MembershipPolicy(boolean strict, int maxLearners) {
         }
     }
 
+    /** As in etcd, the healthy voters must be a majority even if the new member, or learner, voted and never started. */
+    void checkQuorumAfterAdding(VoterHealth.Voters voters) {
+        if (voters.count() > 1) {
+            checkHealthyQuorum(voters.healthy().size(), voters.count() + 1);
+        }
+    }
+
+    /** A learner, or a voter that is down, is not part of the current quorum and can always be removed. */
+    void checkQuorumAfterRemoving(long leaving, VoterHealth.Voters voters) {
+        if (voters.running().contains(leaving)) {
+            checkHealthyQuorum(
+                    voters.healthy().stream().filter(id -> id != leaving).count(), voters.count() - 1);
+        }
+    }
+
+    private void checkHealthyQuorum(long healthy, int voters) {
+        if (strict && healthy < voters / 2 + 1) {
+            throw new MemberException(Reason.UNHEALTHY);
+        }
+    }
+
     /** Checks that a member can be removed. */
     void checkCanRemove(Member leaving, List<Member> members) {
         if (!leaving.getIsLearner()) {

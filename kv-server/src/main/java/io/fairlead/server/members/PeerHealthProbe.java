@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Probes the other members while this member is not running.
+ * Probes the peer ports of members.
  *
  * <p><b>Threads:</b> any that may block.
  */
@@ -39,6 +39,17 @@ public final class PeerHealthProbe {
      */
     public boolean anyFollowsOtherLeader() {
         return urls.stream().anyMatch(this::followsOtherLeader);
+    }
+
+    /** Returns whether the given member responds at one of the URLs. Blocks. */
+    public static boolean respondsAt(long member, List<String> urls, Optional<TlsPort> tls) {
+        try {
+            return PeerResponse.fetch(urls, PeerHttpHandler.MEMBER_ID, tls)
+                    .body()
+                    .equals(Long.toUnsignedString(member));
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private boolean followsOtherLeader(String url) {

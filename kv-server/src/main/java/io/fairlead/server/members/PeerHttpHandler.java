@@ -48,6 +48,9 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
     /** The endpoint that reports a member's leader and status. */
     public static final String STATE = "/fairlead/state";
 
+    /** The endpoint that reports the ID of the member that responds. */
+    public static final String MEMBER_ID = "/fairlead/id";
+
     static final String CLUSTER_HEADER = "X-Etcd-Cluster-ID";
 
     /** In the request of a joining member: the feature level that it supports. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -32,6 +33,9 @@ final class ConfigFileParser {
     /** The character that replaces undecodable bytes. It is harmless in a comment. */
     private static final String REPLACEMENT_CHARACTER = "\uFFFD";
 
+    /** These look like spaces, but are not spaces in YAML. */
+    private static final String LIKE_SPACES = "[\\t\\u00A0\\u202F]";
+
     /** Options that are lists of {@code name=value}, which may be written as YAML has it: {@code name: value}. */
     private static final Set<String> MAP_OPTIONS =
             Set.of(Setting.INITIAL_CLUSTER.label(), Setting.FEATURE_GATES.label());
@@ -53,14 +57,26 @@ final class ConfigFileParser {
      */
     static Map<String, String> read(String path, List<String> warnings) {
         ConfigFileParser file = new ConfigFileParser(Path.of(path), warnings);
+        String text = "";
         try {
-            file.readAll(decode(Files.readAllBytes(file.path)));
+            text = decode(Files.readAllBytes(file.path));
+            file.readAll(text.replaceAll(LIKE_SPACES, " "));
         } catch (NoSuchFileException e) {
             throw new StartException("--config-file " + path + ": no such file", e);
+        } catch (AccessDeniedException e) {
+            throw new StartException(
+                    "--config-file " + path + " cannot be read: permission denied for user "
+                            + System.getProperty("user.name"),
+                    e);
         } catch (IOException e) {
             throw new StartException("--config-file " + path + " cannot be read: " + e.getMessage(), e);
         } catch (MarkedYAMLException e) {
-            throw file.errorAt(e.getProblemMark().getLine(), "invalid YAML: " + e.getProblem());
+            int line = e.getProblemMark().getLine();
+            boolean hasTab = text.lines().skip(line).limit(1).anyMatch(written -> written.matches(" *\t.*"));
+            throw file.errorAt(
+                    line,
+                    "invalid YAML: " + e.getProblem()
+                            + (hasTab ? "; the line is indented with a tab: remove it, or use spaces" : ""));
         } catch (YAMLException e) {
             throw new StartException("--config-file " + path + " is not valid YAML: " + e.getMessage(), e);
         }
@@ -77,8 +93,7 @@ final class ConfigFileParser {
             charset = StandardCharsets.UTF_16BE;
         }
         return new String(bytes, charset)
-                .replaceAll("[\\uFEFF\\u200B\\u200E\\u200F\\x1A]", "") // invisible, never intended
-                .replaceAll("[\\t\\u00A0\\u202F]", " "); // these look like spaces, but are not spaces in YAML
+                .replaceAll("[\\uFEFF\\u200B\\u200E\\u200F\\x1A]", ""); // invisible, never intended
     }
 
     private void readAll(String text) {

@@ -45,6 +45,7 @@ public enum Program {
             case HEARTBEAT_INTERVAL -> "50";
             case ELECTION_TIMEOUT -> "150";
             case AUTO_COMPACTION_RETENTION -> "auto";
+            case RECONFIG_HEALTH_INTERVAL -> "0s";
             case CORS -> ClientRules.OWN_ORIGIN;
             case HOST_WHITELIST -> ClientRules.AUTOMATIC_HOSTS;
             case LOG_FORMAT -> "console";

@@ -99,7 +99,8 @@ final class RulesParser {
                 values.duration(COMPACT_HASH_CHECK_TIME),
                 checked,
                 backupRules(values, problems),
-                compactsAtQuota);
+                compactsAtQuota,
+                values.duration(Setting.RECONFIG_HEALTH_INTERVAL));
     }
 
     private static BackupRules backupRules(SettingValues values, List<String> problems) {

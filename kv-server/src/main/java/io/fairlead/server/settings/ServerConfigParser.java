@@ -1,7 +1,6 @@
 package io.fairlead.server.settings;
 
 import static io.fairlead.server.settings.Setting.ADVERTISE_CLIENT_URLS;
-import static io.fairlead.server.settings.Setting.DATA_DIR;
 import static io.fairlead.server.settings.Setting.ELECTION_TIMEOUT;
 import static io.fairlead.server.settings.Setting.HEARTBEAT_INTERVAL;
 import static io.fairlead.server.settings.Setting.INITIAL_ADVERTISE_PEER_URLS;
@@ -28,7 +27,6 @@ import io.fairlead.server.StartException;
 import io.fairlead.server.adapter.AdapterModules;
 import io.fairlead.server.common.option.Option;
 import io.fairlead.server.tls.Encryption;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,6 +66,8 @@ public final class ServerConfigParser {
         List<HostPort> clients = urls(LISTEN_CLIENT_URLS);
         List<HostPort> peers = urls(LISTEN_PEER_URLS);
         List<String> advertised = advertisedUrls(ADVERTISE_CLIENT_URLS, clients, "clients");
+        List<String> tlsProblems = new ArrayList<>();
+        int otherProblems = problems.size();
         List<ClusterMember> members = members(values.text(INITIAL_CLUSTER), token);
         Optional<ClusterMember> named =
                 members.stream().filter(member -> member.name().equals(name)).findFirst();
@@ -89,6 +89,24 @@ public final class ServerConfigParser {
         if (!state.equals("new") && !state.equals("existing")) {
             problems.add("--initial-cluster-state is '" + state + "', must be new or existing");
         }
+        Encryption encryption = TlsConfigParser.read(values, tlsProblems);
+        List<HostPortUrl> listenPeers =
+                peers.stream().map(HostPortUrl::of).distinct().toList();
+        if (!peers.isEmpty()) {
+            UrlSchemeValidator.checkPeers(listenPeers, encryption, tlsProblems);
+            UrlSchemeValidator.checkMembers(peers.get(0), members, problems);
+        }
+        List<String> initialProblems = problems.subList(otherProblems, problems.size());
+        if (!initialProblems.isEmpty() && values.isRestart()) {
+            LOG.warn(
+                    "ignoring --initial-* options, which apply only to the first start: {}",
+                    String.join("; ", initialProblems));
+            initialProblems.clear();
+            self = ClusterMember.of(
+                    name, peers.stream().map(peer -> peer.reachable().url()).toList(), token);
+            members = List.of(self);
+        }
+        problems.addAll(tlsProblems);
         int heartbeat = number(HEARTBEAT_INTERVAL, 1, Integer.MAX_VALUE);
         int election = number(ELECTION_TIMEOUT, 1, Integer.MAX_VALUE);
         if (election < 3L * heartbeat) {
@@ -109,26 +127,17 @@ public final class ServerConfigParser {
                         adapterAddresses(clients))
                 .distinct()
                 .toList();
-        Encryption encryption = TlsConfigParser.read(values, problems);
         UrlSchemeValidator.checkClients(
                 listenClients,
                 clientRules.listenMetrics().stream().map(HostPortUrl::of).toList(),
                 encryption,
                 problems);
-        List<HostPortUrl> listenPeers =
-                peers.stream().map(HostPortUrl::of).distinct().toList();
-        if (!peers.isEmpty()) {
-            UrlSchemeValidator.checkPeers(listenPeers, members, encryption, problems);
-        }
         if (!problems.isEmpty()) {
             throw new StartException(String.join("; ", problems));
         }
         return new ServerConfig(
                 name,
-                Path.of(
-                        values.isSet(DATA_DIR)
-                                ? values.text(DATA_DIR)
-                                : values.text(DATA_DIR).replace("NAME", name)),
+                values.dataDirectory(),
                 listenClients,
                 advertised,
                 listenPeers.get(0),

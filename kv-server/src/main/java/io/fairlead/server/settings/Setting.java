@@ -181,6 +181,11 @@ public enum Setting implements Option {
     // The cluster and its store.
     STRICT_RECONFIG_CHECK(
             OptionGroup.CLUSTER, SWITCH, "true", "Reject membership changes that could cause quorum loss."),
+    RECONFIG_HEALTH_INTERVAL(
+            OptionGroup.CLUSTER,
+            DURATION,
+            "5s",
+            "Time for which a member must have been connected before --strict-reconfig-check counts it as healthy."),
     MAX_LEARNERS(OptionGroup.CLUSTER, NUMBER, "1", "Maximum number of learners (non-voting members) in the cluster."),
     FORCE_NEW_CLUSTER(
             OptionGroup.CLUSTER,

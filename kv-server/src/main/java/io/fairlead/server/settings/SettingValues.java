@@ -5,6 +5,9 @@ import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.SupportLevel.Level;
 import io.fairlead.server.common.option.ValueType;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -35,6 +38,13 @@ public final class SettingValues implements OptionValues {
     static SettingValues of(Program program, Collection<SettingAssignment> given, String file, List<String> warnings) {
         SettingValues all = new SettingValues(program);
         given.forEach(all::apply);
+        if (all.isRestart()) {
+            List<String> discovery =
+                    all.refused.remove(Setting.DISCOVERY.support().reason());
+            if (discovery != null) {
+                all.ignored.put("they apply only to the first start", discovery);
+            }
+        }
         all.refused.forEach((why, names) -> all.problems.add(String.join(", ", names)
                 + (names.size() == 1 ? " is an etcd option that is" : " are etcd options that are")
                 + " not supported: " + why + "; remove " + (names.size() == 1 ? "it" : "them")
@@ -91,6 +101,23 @@ public final class SettingValues implements OptionValues {
         copy.values.putAll(values);
         copy.values.put(setting, value);
         return copy;
+    }
+
+    Path dataDirectory() {
+        String path = text(Setting.DATA_DIR);
+        try {
+            return Path.of(isSet(Setting.DATA_DIR) ? path : path.replace("NAME", text(Setting.NAME)));
+        } catch (InvalidPathException e) {
+            throw new StartException(
+                    "--data-dir '" + e.getInput() + "' is not a valid path: if it is not ASCII, set LC_ALL to an"
+                            + " installed UTF-8 locale",
+                    e);
+        }
+    }
+
+    /** Whether a member has used the data directory, so that the options for bootstrapping no longer apply. */
+    boolean isRestart() {
+        return Files.isRegularFile(dataDirectory().resolve("member"));
     }
 
     /** Whether the setting was set explicitly. */

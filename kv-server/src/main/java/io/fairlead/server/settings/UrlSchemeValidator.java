@@ -83,8 +83,7 @@ final class UrlSchemeValidator {
     }
 
     /** Checks the peer URLs: either all members use TLS, or none does. */
-    static void checkPeers(
-            List<HostPortUrl> addresses, List<ClusterMember> members, Encryption encryption, List<String> problems) {
+    static void checkPeers(List<HostPortUrl> addresses, Encryption encryption, List<String> problems) {
         TlsRules rules = encryption.peers();
         HostPort listening = addresses.get(0).toHostPort();
         if (addresses.stream().anyMatch(address -> address.isSecure() != listening.isSecure())) {
@@ -98,6 +97,10 @@ final class UrlSchemeValidator {
         } else if (!listening.isSecure() && isTlsConfigured(rules)) {
             LOG.warn("peer TLS options have no effect: --listen-peer-urls is not an https:// URL");
         }
+    }
+
+    /** Checks that the initial members use TLS if this member does, and only then. */
+    static void checkMembers(HostPort listening, List<ClusterMember> members, List<String> problems) {
         members.stream()
                 .flatMap(member -> member.peerUrls().stream())
                 .filter(url -> HostPort.parse(url).isSecure() != listening.isSecure())

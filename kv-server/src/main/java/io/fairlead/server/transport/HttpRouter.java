@@ -40,6 +40,9 @@ public final class HttpRouter implements Handler<HttpServerRequest> {
     }
 
     private Handler<HttpServerRequest> handlerOf(String path) {
+        if (OpsEndpoints.isRedirected(path)) {
+            return fallback;
+        }
         Handler<HttpServerRequest> handler = fallback;
         for (int segments = 0, end = 0; segments < maxSegments && end >= 0; segments++) {
             end = path.indexOf('/', end + 1);

@@ -14,10 +14,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Objects;
+import java.util.Set;
 
 /** Serves the health, version, metrics and debug endpoints. */
 public final class OpsEndpoints implements Handler<HttpServerRequest> {
     static final String TEXT = "text/plain; charset=utf-8";
+
+    private static final Set<String> REDIRECTED = Set.of("//health", "//livez", "//readyz", "//version", "//metrics");
 
     private final Replica replica;
     private final HealthEndpoints health;
@@ -31,6 +34,11 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
         this.metrics = metrics;
     }
 
+    /** As in etcd, a probe works if its base URL ends with a slash. */
+    static boolean isRedirected(String path) {
+        return path.startsWith("//") && REDIRECTED.contains(path);
+    }
+
     @Override
     public void handle(HttpServerRequest request) {
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
@@ -39,6 +47,12 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
             return;
         }
         String path = request.path() == null ? "" : request.path();
+        if (isRedirected(path)) {
+            String clean = path.substring(1);
+            request.response().putHeader("location", request.query() == null ? clean : clean + "?" + request.query());
+            respond(request, 301, TEXT, "Moved Permanently\n");
+            return;
+        }
         if (health.handles(path)) {
             health.handle(request);
             return;

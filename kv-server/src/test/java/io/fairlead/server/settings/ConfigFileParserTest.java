@@ -2,6 +2,7 @@ package io.fairlead.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.fairlead.server.StartException;
@@ -95,6 +96,11 @@ class ConfigFileParserTest {
                 .isThrownBy(() -> read("\nname: f\u00FCr".getBytes(StandardCharsets.ISO_8859_1)))
                 .withMessageContaining("line 2")
                 .withMessageContaining("save the file as UTF-8");
+    }
+
+    @Test
+    void a_tab_is_named_if_it_makes_the_file_invalid() {
+        assertThatThrownBy(() -> read("name: a\n\tdata-dir: /x\n")).hasMessageContainingAll("line 2", "with a tab");
     }
 
     @Test

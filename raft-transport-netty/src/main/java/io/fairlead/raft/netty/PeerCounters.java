@@ -9,18 +9,23 @@ final class PeerCounters {
     final LongAdder sendFailures = new LongAdder();
     final LongAdder receiveFailures = new LongAdder();
     private final LongAdder disconnects = new LongAdder();
+    private volatile long connectedAtNanos;
     private volatile boolean isConnected;
 
     void setConnected(boolean isConnectedNow) {
         if (isConnected && !isConnectedNow) {
             disconnects.increment();
+        } else if (!isConnected && isConnectedNow) {
+            connectedAtNanos = System.nanoTime();
         }
         isConnected = isConnectedNow;
     }
 
     PeerStats snapshot() {
+        boolean isConnectedNow = isConnected;
         return new PeerStats(
-                isConnected,
+                isConnectedNow,
+                isConnectedNow ? System.nanoTime() - connectedAtNanos : 0,
                 disconnects.sum(),
                 bytesSent.sum(),
                 bytesReceived.sum(),

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.File;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,7 +139,14 @@ public final class Tls {
         if (cause instanceof NotSslRecordException) {
             return "the remote side does not use TLS, which this port requires";
         }
-        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof ClosedChannelException) {
+            return "the connection was closed during the handshake, for example after a timeout";
+        }
+        String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        if (message.startsWith(PLAIN_ALERT)) {
+            // The alert cannot be read. A peer that times out during the handshake sends one too.
+            return "the remote side aborted the handshake: it has timed out, or rejected the certificate of this member";
+        }
         if (message.contains("Empty client certificate chain")) {
             return "the remote side did not present the required certificate";
         }

@@ -33,7 +33,7 @@ public final class LatencyTracker implements Metrics {
     private static final String LEADER_CHANGED = "the leader changed during the request";
     private static final String NO_LEADER = "there was no leader";
     private static final String ELSEWHERE =
-            "no delay was measured on this member; check the other members and the network";
+            "no delay was measured in this member's log or store; check its CPU load, and the other members if it has any";
 
     private final Metrics next;
     private final long observedGroup;

@@ -1,0 +1,96 @@
+package io.fairlead.server.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fairlead.raft.Survivor;
+import io.fairlead.server.Server;
+import io.fairlead.server.Settings;
+import io.fairlead.server.members.JoinInfo;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members on Unix sockets, restarted with other options than at their first start. */
+class RestartOptionsTest {
+    @TempDir
+    Path directory;
+
+    private String url(String socket) {
+        return "unix://" + directory.resolve(socket);
+    }
+
+    private Server start(String name, String... options) {
+        Stream<String> common = Stream.of(
+                "--name=" + name,
+                "--data-dir=" + directory.resolve(name),
+                "--listen-client-urls=http://127.0.0.1:0," + url(name + ".clients"),
+                "--listen-peer-urls=" + url(name + "1") + "," + url(name + "2"));
+        return Server.start(
+                Settings.parse(Stream.concat(common, Stream.of(options)).toArray(String[]::new)));
+    }
+
+    private JoinInfo members() throws IOException {
+        return JoinInfo.fetch(List.of(url("a2")), Optional.empty());
+    }
+
+    private String get(String path) throws IOException {
+        try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("a.clients")))) {
+            Channels.newOutputStream(socket)
+                    .write(("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            return new String(Channels.newInputStream(socket).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void initial_options_apply_once_and_a_forced_recovery_removes_the_other_members() throws IOException {
+        // Nothing listens at the first URL of b.
+        String cluster = "--initial-cluster=a=%s,a=%s,b=%s,b=%s".formatted(url("a1"), url("a2"), url("b0"), url("b2"));
+        JoinInfo first;
+        try (Server a = start("a", cluster, "--initial-cluster-token=first");
+                Server b = start("b", cluster, "--initial-cluster-token=first")) {
+            a.led().join();
+            b.led().join();
+            first = members();
+            assertThat(first.peerUrls().values())
+                    .containsExactlyInAnyOrder(List.of(url("a1"), url("a2")), List.of(url("b0"), url("b2")));
+            assertThat(get("//health?serializable=true")).contains(" 301 ", "location: /health?serializable=true");
+            assertThatThrownBy(() -> start("c", "--listen-client-urls=" + url("a1")))
+                    .hasMessageContaining("in use");
+        }
+        try (Server a = start("a", "--initial-cluster=other", "--initial-cluster-state=old", "--discovery-srv=x")) {
+            assertThat(a.led()).isNotDone();
+            assertThat(members()).isEqualTo(first);
+        }
+
+        ForcedRecovery.removeOtherMembers(directory.resolve("a"));
+        JoinInfo forced;
+        try (Server a = start("a", cluster)) {
+            a.led().join();
+            forced = members();
+        }
+        assertThat(forced.clusterId()).isNotEqualTo(first.clusterId());
+        assertThat(forced.peerUrls())
+                .containsOnlyKeys(first.memberAt(List.of(url("a1"))).orElseThrow());
+
+        ForcedRecovery.removeOtherMembers(directory.resolve("a"));
+        assertThat(Survivor.in(directory.resolve("a")).clusterId()).isEqualTo(forced.clusterId());
+    }
+
+    @Test
+    void a_file_is_not_replaced_by_a_socket() throws IOException {
+        Files.writeString(directory.resolve("a1"), "kept");
+
+        assertThatThrownBy(() -> start("a")).hasMessageContaining("is not a socket");
+        assertThat(directory.resolve("a1")).hasContent("kept");
+    }
+}

@@ -1,0 +1,45 @@
+package io.fairlead.server.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.fairlead.server.members.VoterHealth.Voters;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MembershipPolicyTest {
+    @ParameterizedTest
+    @CsvSource({"1, 1, true", "2, 2, true", "3, 2, false", "4, 3, true", "5, 4, true", "5, 3, false"})
+    void adding_needs_a_majority_without_the_new_member(int voters, int healthy, boolean isAccepted) {
+        Voters state = new Voters(voters, ids(voters), ids(healthy));
+
+        assertThat(catchThrowable(() -> new MembershipPolicy(true, 1).checkQuorumAfterAdding(state)) == null)
+                .isEqualTo(isAccepted);
+        new MembershipPolicy(false, 1).checkQuorumAfterAdding(state);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 3, 3, 1, true",
+        "3, 3, 1, 3, false",
+        "3, 3, 2, 3, true",
+        "3, 2, 2, 2, false",
+        "3, 2, 1, 3, true",
+        "2, 2, 2, 1, true"
+    })
+    void removing_a_running_voter_needs_a_healthy_majority_of_the_others(
+            int voters, int running, int healthy, long leaving, boolean isAccepted) {
+        Voters state = new Voters(voters, ids(running), ids(healthy));
+
+        assertThat(catchThrowable(() -> new MembershipPolicy(true, 1).checkQuorumAfterRemoving(leaving, state)) == null)
+                .isEqualTo(isAccepted);
+        new MembershipPolicy(false, 1).checkQuorumAfterRemoving(leaving, state);
+    }
+
+    private static Set<Long> ids(int count) {
+        return LongStream.rangeClosed(1, count).boxed().collect(Collectors.toSet());
+    }
+}
