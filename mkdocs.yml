@@ -83,6 +83,7 @@ nav:
   - Compatibility and migration:
       - etcd v3: compatibility/etcd.md
       - etcd v2: compatibility/etcd-v2.md
+      - Kubernetes: compatibility/kubernetes.md
       - Eureka: compatibility/eureka.md
       - Consul: compatibility/consul.md
       - Nacos: compatibility/nacos.md

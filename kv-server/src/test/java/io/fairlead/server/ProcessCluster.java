@@ -33,6 +33,7 @@ public final class ProcessCluster implements AutoCloseable {
     private List<String> options = List.of();
     private List<String> javaOptions = List.of();
     private boolean areNamed;
+    private String scheme = "http://";
 
     public ProcessCluster(Path directory, int size) {
         this.directory = directory;
@@ -55,6 +56,11 @@ public final class ProcessCluster implements AutoCloseable {
     /** Sets further JVM options, which apply from the next start. */
     public void setJavaOptions(String... further) {
         javaOptions = List.of(further);
+    }
+
+    /** Gives members {@code https} URLs. The options must name the certificates, and the clients of this class have none. */
+    public void useTls() {
+        scheme = "https://";
     }
 
     public boolean isAlive(int member) {
@@ -131,7 +137,7 @@ public final class ProcessCluster implements AutoCloseable {
                 "--advertise-client-urls",
                 clientUrl(member),
                 "--listen-peer-urls",
-                "http://" + addresses[member] + ":" + peerPorts[member],
+                scheme + addresses[member] + ":" + peerPorts[member],
                 "--initial-advertise-peer-urls",
                 peerUrl(member),
                 "--initial-cluster-state",
@@ -182,7 +188,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public String clientUrl(int member) {
-        return "http://127.0.0.1:" + clientPorts[member];
+        return scheme + "127.0.0.1:" + clientPorts[member];
     }
 
     public int clientPort(int member) {
@@ -190,7 +196,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public String peerUrl(int member) {
-        return "http://" + (areNamed ? "n" + member + ".test" : addresses[member]) + ":" + peerPorts[member];
+        return scheme + (areNamed ? "n" + member + ".test" : addresses[member]) + ":" + peerPorts[member];
     }
 
     /** A client of one member. */

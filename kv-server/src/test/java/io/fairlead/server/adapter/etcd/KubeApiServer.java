@@ -1,0 +1,135 @@
+package io.fairlead.server.adapter.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fairlead.server.FreePort;
+import io.fairlead.server.tls.Certificates;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** A real kube-apiserver on loopback, and a client that is its administrator. */
+final class KubeApiServer implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final int port = FreePort.next();
+    private final String token = UUID.randomUUID().toString();
+    private final HttpClient http;
+    private final Path log;
+    private final Process process;
+
+    /** Returns the program that {@code KUBE_APISERVER} names, or the one on the {@code PATH}. */
+    static Optional<Path> program() {
+        return Stream.concat(
+                        Stream.ofNullable(System.getenv("KUBE_APISERVER")).map(Path::of),
+                        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                                .map(directory -> Path.of(directory, "kube-apiserver")))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    /** Starts it without waiting. Secrets bypass its watch cache, so that their lists and watches reach the store. */
+    KubeApiServer(Path directory, Certificates certificates, String authority, List<String> members) throws Exception {
+        certificates.sign("apiserver");
+        Path certificate = certificates.crt("apiserver");
+        Path key = certificates.key("apiserver");
+        log = directory.resolve("apiserver.log");
+        http = HttpClient.newBuilder().sslContext(certificates.client()).build();
+        process = new ProcessBuilder(
+                        program().orElseThrow().toString(),
+                        "--etcd-servers=" + String.join(",", members),
+                        "--etcd-cafile=" + certificates.crt(authority),
+                        "--etcd-certfile=" + certificate,
+                        "--etcd-keyfile=" + key,
+                        "--bind-address=127.0.0.1",
+                        "--advertise-address=127.0.0.1",
+                        "--secure-port=" + port,
+                        "--endpoint-reconciler-type=none",
+                        "--tls-cert-file=" + certificate,
+                        "--tls-private-key-file=" + key,
+                        "--token-auth-file="
+                                + Files.writeString(directory.resolve("tokens"), token + ",admin,1,system:masters"),
+                        "--authorization-mode=AlwaysAllow",
+                        "--service-cluster-ip-range=10.96.0.0/24",
+                        "--service-account-issuer=https://127.0.0.1:" + port,
+                        "--service-account-key-file=" + certificate,
+                        "--service-account-signing-key-file=" + key,
+                        "--watch-cache-sizes=secrets#0")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
+    void awaitReady() throws IOException {
+        await("the API server is ready")
+                .atMost(Duration.ofMinutes(3))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> !process.isAlive() || send("GET", "/readyz", "").statusCode() == 200);
+        assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+    }
+
+    HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
+        return http.send(
+                request(path).method(method, BodyPublishers.ofString(body)).build(), BodyHandlers.ofString());
+    }
+
+    JsonNode get(String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = send("GET", path, "");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return parse(response.body());
+    }
+
+    /** Starts a watch, and returns the list to which its events are appended. */
+    List<JsonNode> watch(String path) throws IOException, InterruptedException {
+        HttpResponse<Stream<String>> response = http.send(request(path).build(), BodyHandlers.ofLines());
+        assertThat(response.statusCode()).isEqualTo(200);
+        List<JsonNode> events = new CopyOnWriteArrayList<>();
+        Thread reader = new Thread(() -> {
+            try {
+                response.body().forEach(line -> events.add(parse(line)));
+            } catch (UncheckedIOException ended) {
+                // The API server was stopped. If that was too early, events are missing.
+            }
+        });
+        reader.setDaemon(true);
+        reader.start();
+        return events;
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
+                .timeout(Duration.ofSeconds(90))
+                .header("Authorization", "Bearer " + token)
+                .header("Content-Type", "application/json");
+    }
+
+    private static JsonNode parse(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (IOException e) {
+            throw new IllegalStateException(json, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

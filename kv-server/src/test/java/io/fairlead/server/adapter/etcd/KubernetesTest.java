@@ -1,0 +1,178 @@
+package io.fairlead.server.adapter.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.server.ProcessCluster;
+import io.fairlead.server.tls.Certificates;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs a real kube-apiserver on three members with mutual TLS, as {@code docs/compatibility/kubernetes.md} says. */
+@Tag("extended")
+class KubernetesTest {
+    private static final String NAMESPACE = "/api/v1/namespaces/shop/";
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final int OBJECTS = 60;
+
+    /** The first is read from the API server's watch cache, the second from the store. */
+    private static final List<String> KINDS = List.of("configmaps", "secrets");
+
+    @Test
+    void api_server_loses_no_object_and_no_event_when_the_leader_is_killed(@TempDir Path directory) throws Exception {
+        assumeTrue(KubeApiServer.program().isPresent(), "kube-apiserver is not installed");
+        Certificates certificates = new Certificates(directory, "ca");
+        HttpClient probes = HttpClient.newBuilder()
+                .sslContext(certificates.client(certificates.sign("member")))
+                .build();
+        try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
+            start(cluster, certificates);
+            List<String> members =
+                    IntStream.range(0, 3).mapToObj(cluster::clientUrl).toList();
+            members.forEach(member -> awaitReady(probes, member));
+            try (KubeApiServer api = new KubeApiServer(directory, certificates, "ca", members)) {
+                api.awaitReady();
+                assertThat(create(api, "/api/v1/namespaces", "shop")).isEqualTo(201);
+                List<List<JsonNode>> watches = new ArrayList<>();
+                for (String kind : KINDS) {
+                    String version = api.get(NAMESPACE + kind)
+                            .at("/metadata/resourceVersion")
+                            .asText();
+                    watches.add(api.watch(NAMESPACE + kind + "?watch=1&resourceVersion=" + version));
+                }
+
+                int leader = await().atMost(TIMEOUT).until(() -> leader(probes, members), found -> found >= 0);
+                List<String> names = createWhileKilling(api, cluster, leader);
+
+                for (int i = 0; i < KINDS.size(); i++) {
+                    assertThat(listInPages(api, KINDS.get(i))).isEqualTo(names);
+                    List<JsonNode> events = watches.get(i);
+                    await().atMost(TIMEOUT).until(() -> events.size() > names.size());
+                    assertThat(events.subList(0, names.size()))
+                            .allSatisfy(event ->
+                                    assertThat(event.path("type").asText()).isEqualTo("ADDED"))
+                            .map(event -> event.at("/object/metadata/name").asText())
+                            .isEqualTo(names);
+                    assertThat(events.get(names.size()).path("type").asText()).isEqualTo("DELETED");
+                }
+                cluster.start(leader);
+                awaitReady(probes, members.get(leader));
+                api.awaitReady();
+            }
+        }
+    }
+
+    private static void start(ProcessCluster cluster, Certificates certificates) throws IOException {
+        List<String> options = new ArrayList<>(List.of("--watch-progress-notify-interval=5s"));
+        for (String prefix : List.of("--", "--peer-")) {
+            options.add(prefix + "client-cert-auth=true");
+            options.add(prefix + "trusted-ca-file=" + certificates.crt("ca"));
+            options.add(prefix + "cert-file=" + certificates.crt("member"));
+            options.add(prefix + "key-file=" + certificates.key("member"));
+        }
+        cluster.useTls();
+        cluster.setOptions(options.toArray(String[]::new));
+        for (int member = 0; member < cluster.size(); member++) {
+            cluster.start(member);
+        }
+    }
+
+    /** Creates objects of each kind, and returns their names. Only a write that is not acknowledged is repeated. */
+    private static List<String> createWhileKilling(KubeApiServer api, ProcessCluster cluster, int leader)
+            throws Exception {
+        List<String> names = new ArrayList<>();
+        CompletableFuture<Void> killed = CompletableFuture.completedFuture(null);
+        int failures = 0;
+        for (int i = 0; i < OBJECTS; i++) {
+            if (i == OBJECTS / 3) {
+                killed = CompletableFuture.runAsync(() -> kill(cluster, leader));
+            } else if (i == 2 * OBJECTS / 3) {
+                killed.join();
+            }
+            String name = "object-%03d".formatted(i);
+            names.add(name);
+            for (String kind : KINDS) {
+                int status = create(api, NAMESPACE + kind, name);
+                assertThat(status).as("a first attempt does not conflict").isNotEqualTo(409);
+                while (status != 201 && status != 409) {
+                    assertThat(++failures)
+                            .as("failed writes, the last with %d", status)
+                            .isLessThan(10);
+                    status = create(api, NAMESPACE + kind, name);
+                }
+            }
+        }
+        return names;
+    }
+
+    private static void kill(ProcessCluster cluster, int member) {
+        try {
+            cluster.kill(member);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static int create(KubeApiServer api, String path, String name) throws Exception {
+        return api.send("POST", path, "{\"metadata\":{\"name\":\"" + name + "\"}}")
+                .statusCode();
+    }
+
+    /** Deletes the last object after the first page. It must still be listed, because all pages have one revision. */
+    private static List<String> listInPages(KubeApiServer api, String kind) throws Exception {
+        List<String> names = new ArrayList<>();
+        String next = "";
+        do {
+            JsonNode page =
+                    api.get(NAMESPACE + kind + "?limit=25&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
+            if (names.isEmpty()) {
+                String last = NAMESPACE + kind + "/object-%03d".formatted(OBJECTS - 1);
+                assertThat(api.send("DELETE", last, "").statusCode()).isEqualTo(200);
+            }
+            assertThat(page.path("items").size()).isLessThanOrEqualTo(25);
+            page.path("items")
+                    .forEach(item -> names.add(item.at("/metadata/name").asText()));
+            next = page.at("/metadata/continue").asText();
+        } while (!next.isEmpty());
+        return names;
+    }
+
+    private static void awaitReady(HttpClient probes, String member) {
+        await(member + " is ready")
+                .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> get(probes, member + "/readyz").statusCode() == 200);
+    }
+
+    /** Returns the position of the leader, or -1. */
+    private static int leader(HttpClient probes, List<String> members) throws Exception {
+        for (int i = 0; i < members.size(); i++) {
+            if (get(probes, members.get(i) + "/metrics").body().contains("\netcd_server_is_leader 1")) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static HttpResponse<String> get(HttpClient probes, String url) throws Exception {
+        return probes.send(
+                HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
+    }
+}
