@@ -23,6 +23,8 @@ import java.util.List;
  * @param backups settings of this member's periodic backups
  * @param compactsAtQuota whether the oldest history is compacted when the store approaches its quota
  * @param reconfigHealthInterval how long a member must have been connected before the strict check counts it as healthy
+ * @param compactionBatchLimit how many records a compaction deletes in one batch; 0 for the store's default
+ * @param compactionSleepInterval the pause between those batches; zero for the store's default
  */
 public record ClusterRules(
         boolean forceNewCluster,
@@ -38,7 +40,9 @@ public record ClusterRules(
         List<String> checkedNetworks,
         BackupRules backups,
         boolean compactsAtQuota,
-        Duration reconfigHealthInterval) {
+        Duration reconfigHealthInterval,
+        int compactionBatchLimit,
+        Duration compactionSleepInterval) {
 
     /** Rules under which only {@code autoCompactionRetention} compacts history, as in etcd. */
     public ClusterRules(
@@ -68,6 +72,8 @@ public record ClusterRules(
                 checkedNetworks,
                 backups,
                 false,
+                Duration.ZERO,
+                0,
                 Duration.ZERO);
     }
 
@@ -112,5 +118,7 @@ public record ClusterRules(
             List.of(),
             BackupRules.DEFAULTS,
             true,
+            Duration.ZERO,
+            0,
             Duration.ZERO);
 }

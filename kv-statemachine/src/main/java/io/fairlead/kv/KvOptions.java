@@ -1,5 +1,7 @@
 package io.fairlead.kv;
 
+import java.time.Duration;
+
 /**
  * The memory and compaction settings of the store.
  *
@@ -33,5 +35,16 @@ public record KvOptions(
                 Math.min(maxBytes / 4, 256L << 20),
                 COMPACTION_BATCH,
                 COMPACTION_PAUSE_MILLIS);
+    }
+
+    /** Returns these settings with another batch size and pause for compactions. Zero keeps the current value. */
+    public KvOptions withCompaction(int batch, Duration pause) {
+        long millis = Math.max(1, Math.min(pause.toMillis(), Duration.ofDays(1).toMillis()));
+        return new KvOptions(
+                blockCacheBytes,
+                memtableBytes,
+                keyCacheBytes,
+                batch == 0 ? compactionBatch : batch,
+                pause.isZero() ? compactionPauseMillis : (int) millis);
     }
 }

@@ -89,7 +89,10 @@ public record ConsensusLayer(
         Membership membership = membership(config);
         KvStateMachine machine = KvStateMachine.open(
                 config.dataDirectory().resolve("kv"),
-                KvOptions.forHeap(Runtime.getRuntime().maxMemory()));
+                KvOptions.forHeap(Runtime.getRuntime().maxMemory())
+                        .withCompaction(
+                                config.rules().compactionBatchLimit(),
+                                config.rules().compactionSleepInterval()));
         RaftGroup<KvResult> group = node.openGroup(DataDirectory.KV_GROUP, membership, machine);
         startup.track(group);
         boolean isUpgradedFromPreview = DataDirectory.upgradeFromPreview(config.dataDirectory());

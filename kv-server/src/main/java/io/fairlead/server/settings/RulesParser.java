@@ -100,7 +100,9 @@ final class RulesParser {
                 checked,
                 backupRules(values, problems),
                 compactsAtQuota,
-                values.duration(Setting.RECONFIG_HEALTH_INTERVAL));
+                values.duration(Setting.RECONFIG_HEALTH_INTERVAL),
+                values.number(Setting.COMPACTION_BATCH_LIMIT, 0, Integer.MAX_VALUE, problems),
+                values.duration(Setting.COMPACTION_SLEEP_INTERVAL));
     }
 
     private static BackupRules backupRules(SettingValues values, List<String> problems) {

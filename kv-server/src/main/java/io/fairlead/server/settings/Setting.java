@@ -186,6 +186,13 @@ public enum Setting implements Option {
             DURATION,
             "5s",
             "Time for which a member must have been connected before --strict-reconfig-check counts it as healthy."),
+    COMPACTION_BATCH_LIMIT(
+            OptionGroup.STORAGE, NUMBER, "0", "Number of records that a compaction deletes in one batch. 0 means 200."),
+    COMPACTION_SLEEP_INTERVAL(
+            OptionGroup.STORAGE,
+            DURATION,
+            "0s",
+            "Pause between compaction batches. After a slow batch it is up to 10 times as long. 0s means 2ms."),
     MAX_LEARNERS(OptionGroup.CLUSTER, NUMBER, "1", "Maximum number of learners (non-voting members) in the cluster."),
     FORCE_NEW_CLUSTER(
             OptionGroup.CLUSTER,
@@ -455,8 +462,6 @@ public enum Setting implements Option {
     BACKEND_BATCH_LIMIT(NUMBER, "10000", "Maximum number of operations between bbolt commits.", ignored(Reasons.STORE)),
     BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES(
             NUMBER, "0", "Reclaimable space that triggers defragmentation at startup.", ignored(Reasons.STORE)),
-    COMPACTION_BATCH_LIMIT(NUMBER, "1000", "Number of revisions in one compaction batch.", ignored(Reasons.STORE)),
-    COMPACTION_SLEEP_INTERVAL(DURATION, "10ms", "Pause between compaction batches.", ignored(Reasons.STORE)),
     TXN_MODE_WRITE_WITH_SHARED_BUFFER(
             SWITCH, "true", "Lets write transactions read from a shared buffer.", ignored(Reasons.STORE)),
     STOP_GRPC_SERVICE_ON_DEFRAG(
