@@ -95,7 +95,7 @@ record NacosNamespaceRoutes(Replica replica, Registry registry, NamespaceStore n
     private CompletionStage<Boolean> create(NacosHttpRequest request) {
         String given = request.param("customNamespaceId", "namespaceId", "namespace");
         String id = given.isEmpty() ? UUID.randomUUID().toString() : given;
-        String name = displayName(request);
+        String name = given.isEmpty() ? request.requiredParam("namespaceName") : displayName(request);
         if (!VALID_ID.matcher(id).matches()) {
             return refuse(
                     request, NacosError.ILLEGAL_NAMESPACE, "namespaceId [" + id + "] mismatch the pattern " + VALID_ID);

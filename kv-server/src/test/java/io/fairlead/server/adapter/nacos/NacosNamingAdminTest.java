@@ -193,6 +193,32 @@ class NacosNamingAdminTest {
     }
 
     @Test
+    void the_routes_of_versions_1_and_2_that_scripts_use_respond() {
+        String instance = "?serviceName=script&ip=127.0.0.1&port=1";
+        ok("POST", "v2/ns/instance" + instance);
+        ok("POST", "v1/cs/configs?tenant=script&group=G&dataId=listed&content=1");
+
+        assertThat(ok("PUT", "v2/ns/instance/beat" + instance).body()).contains("\"code\":10200");
+        Map.of(
+                        "v1/ns/catalog/service?serviceName=script", "\"healthChecker\":{\"type\":\"TCP\"}",
+                        "v1/ns/operator/switches", "\"healthCheckEnabled\":true",
+                        "v1/cs/history/configs?tenant=script", "\"dataId\":\"listed\"",
+                        "v2/cs/history/configs?namespaceId=script", "\"dataId\":\"listed\"",
+                        "v2/console/namespace/list", "\"namespace\":\"script\"",
+                        "v2/console/namespace?namespaceId=script", "\"configCount\":1",
+                        "v2/core/cluster/node/self", "\"state\":\"UP\"")
+                .forEach((path, part) ->
+                        assertThat(ok("GET", path).body()).as(path).contains(part));
+    }
+
+    @Test
+    void a_namespace_needs_an_id_or_a_name() {
+        assertThat(send("POST", "v1/console/namespaces").status()).isEqualTo(400);
+        assertThat(ok("POST", "v1/console/namespaces?namespaceName=Generated").body())
+                .isEqualTo("true");
+    }
+
+    @Test
     void a_switch_cannot_be_changed_and_says_so() {
         assertThat(data(V3 + "ops/switches").get("healthCheckEnabled").asBoolean())
                 .isTrue();
