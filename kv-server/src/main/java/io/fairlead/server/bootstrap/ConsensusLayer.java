@@ -27,7 +27,6 @@ import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.observability.diagnostics.LatencyTracker;
 import io.fairlead.server.observability.metrics.MemberMetrics;
 import io.fairlead.server.observability.metrics.RaftMetrics;
-import io.fairlead.server.replica.DocumentSizes;
 import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -62,6 +61,10 @@ public record ConsensusLayer(
         Supplier<Map<Long, PeerStats>> peerStats,
         BiConsumer<Long, String> onMemberName) {
     private static final Logger LOG = LoggerFactory.getLogger(ConsensusLayer.class);
+
+    /** Each API checks its own limit first. None can be set above 16 MiB, and the rest is for the command's envelope. */
+    private static final int MAX_ENTRY_BYTES = 17 << 20;
+
     private static final Duration MIN_LEADER_WAIT = Duration.ofSeconds(1);
 
     /** Opens the log and the store, and starts communicating with peers. */
@@ -196,14 +199,11 @@ public record ConsensusLayer(
     private static RaftConfig raftConfig(ServerConfig config) {
         RaftConfig defaults = RaftConfig.defaults();
         long memory = Runtime.getRuntime().maxMemory();
-        int envelopeBytes = config.maxMessageBytes() - config.maxRequestBytes();
         return RaftConfig.builder()
                 .heartbeatInterval(config.heartbeatInterval())
                 .electionTimeout(config.electionTimeout())
                 .leaderPatience(leaderWaitTimeout(config))
-                .maxEntryBytes(Math.max(
-                        defaults.maxEntryBytes(),
-                        new DocumentSizes(config.maxRequestBytes()).writeBytes() + envelopeBytes))
+                .maxEntryBytes(MAX_ENTRY_BYTES)
                 .maxPendingBytes(Math.min(defaults.maxPendingBytes(), memory / 4))
                 .maxUncommittedBytes(Math.min(defaults.maxUncommittedBytes(), memory / 4))
                 .logCacheBytes(Math.min(defaults.logCacheBytes(), memory / 8))

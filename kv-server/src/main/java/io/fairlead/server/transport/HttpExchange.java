@@ -73,9 +73,7 @@ final class HttpExchange {
                 request,
                 context,
                 memory.requests(),
-                policy.carriesDocuments()
-                        ? dispatcher.replica().documentSizes().requestBytes()
-                        : dispatcher.maxBytes());
+                Math.max(dispatcher.maxBytes(), policy.bodyBytes().applyAsInt(dispatcher.replica())));
         this.writer = new HttpResponseWriter(request, context, memory);
         this.waitAccount = new WaitAccount(memory.budget(), reader::release);
         this.caller = new HttpCaller(

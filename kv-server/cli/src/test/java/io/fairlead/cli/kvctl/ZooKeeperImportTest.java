@@ -11,6 +11,7 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import java.io.File;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +30,15 @@ import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.SnapStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports the files of a real ZooKeeper, and compares what clients see on both sides. */
+@Tag("extended")
 @Timeout(180)
 class ZooKeeperImportTest {
     @TempDir
@@ -48,7 +52,10 @@ class ZooKeeperImportTest {
         Path logs = Files.createDirectory(directory.resolve("logs"));
         Map<String, String> expected = writeWithZooKeeper(data.toFile(), logs.toFile());
         Path config = Files.writeString(directory.resolve("zoo.cfg"), "dataDir=" + data + "\ndataLogDir=" + logs);
-        try (EmbeddedKv kv = EmbeddedKv.builder().members(1).directory(directory.resolve("kv")).start()) {
+        try (EmbeddedKv kv = EmbeddedKv.builder()
+                .members(1)
+                .directory(directory.resolve("kv"))
+                .start()) {
             EmbeddedMember member = kv.members().get(0);
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> member.server().replica().featureLevel() == FeatureLevel.SUPPORTED);
@@ -114,8 +121,9 @@ class ZooKeeperImportTest {
     private static Map<String, String> writeWithZooKeeper(File data, File logs) throws Exception {
         System.setProperty("zookeeper.extendedTypesEnabled", "true");
         FileTxnLog.setPreallocSize(64 << 10);
-        ZooKeeperServer server = new ZooKeeperServer(data, logs, 2_000);
-        ServerCnxnFactory port = ServerCnxnFactory.createFactory(new InetSocketAddress("127.0.0.1", 0), 0);
+        ZooKeeperServer server = new ZooKeeperServer(new FileTxnSnapLog(logs, data), 2_000, "");
+        ServerCnxnFactory port =
+                ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         port.startup(server);
         ZooKeeper client = connect("127.0.0.1:" + port.getLocalPort());
         try {
@@ -162,7 +170,8 @@ class ZooKeeperImportTest {
     }
 
     private static Map<String, String> dump(ZooKeeper client) throws Exception {
-        Map<String, String> nodes = new TreeMap<>(Map.of("/", client.exists("/", false).toString()));
+        Map<String, String> nodes =
+                new TreeMap<>(Map.of("/", client.exists("/", false).toString()));
         List<String> open = new ArrayList<>(List.of("/app"));
         while (!open.isEmpty()) {
             String path = open.remove(open.size() - 1);

@@ -3,9 +3,9 @@ package io.fairlead.server.adapter.zookeeper;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.tree.Acls;
+import io.fairlead.kv.tree.NodeImport;
 import io.fairlead.kv.tree.TreeException;
 import io.fairlead.kv.tree.TreeException.Reason;
-import io.fairlead.kv.tree.NodeImport;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.WorkerPools;
@@ -276,7 +276,8 @@ final class ReadHandler implements WatchTable.Watcher {
                 in,
                 WatchTable.CHILDREN,
                 WatchTable.DELETED,
-                (path, node) -> NodeImport.lastChange(tree.childStats(path, node)) > seen ? WatchTable.CHILDREN_CHANGED : 0);
+                (path, node) ->
+                        NodeImport.lastChange(tree.childStats(path, node)) > seen ? WatchTable.CHILDREN_CHANGED : 0);
         if (hasPersistent) {
             restoreWatches(in, WatchTable.PERSISTENT, 0, (path, node) -> 0);
             restoreWatches(in, WatchTable.RECURSIVE, 0, (path, node) -> 0);

@@ -22,6 +22,7 @@ import io.fairlead.kv.tree.NodeImport;
 import io.fairlead.kv.tree.NodeImport.Outcome;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -42,12 +43,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> any.
  */
-record ZnodeImportRoutes(Replica replica, TreeCache treeCache) {
+record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions options) {
     /** The rest of a request, and of a stored record. */
     private static final int ENVELOPE_BYTES = 128;
 
     void addTo(WebRoutes routes) {
         routes.add("GET", "/znodes/import/capacity", this::capacity)
+                .with(RoutePolicy.DEFAULT.withBodyBytes(any -> options.raisedCommandBytes()))
                 .add("POST", "/znodes/import/preview", this::preview)
                 .add("POST", "/znodes/import/apply", this::apply);
     }
@@ -65,11 +67,13 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache) {
         Limit limit = store.limits().effective(DefaultLimit.ZNODES);
         Usage used = store.limits().usage(DefaultLimit.ZNODES);
         long quota = replica.quotaBytes();
+        long requestBytes = Math.max(replica.maxRequestBytes(), options.raisedCommandBytes());
         return respond(Json.MAPPER
                 .createObjectNode()
                 .put("revision", store.currentRevision())
-                .put("requestBytes", replica.maxRequestBytes() - ENVELOPE_BYTES)
-                .put("nodeBytes", Math.min(replica.maxRequestBytes(), limit.most(Kind.ITEM)) - ENVELOPE_BYTES)
+                .put("requestBytes", requestBytes - ENVELOPE_BYTES)
+                .put("dataBytes", options.maxBufferBytes())
+                .put("nodeBytes", limit.most(Kind.ITEM) - ENVELOPE_BYTES)
                 .put("nodes", limit.most(Kind.KEYS) - used.keys())
                 .put("treeBytes", limit.most(Kind.BYTES) - used.bytes())
                 .put("storeBytes", quota < 0 ? Long.MAX_VALUE : quota - store.dbSizeInUseBytes())
@@ -116,11 +120,9 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache) {
                     continue;
                 }
             }
-            treeBytes += node.toBuilder()
-                            .setImportedRevision(Long.MAX_VALUE)
-                            .build()
-                            .getSerializedSize()
-                    + (existing == null ? TreePaths.key(op.getPath()).length : -existing.getSerializedSize());
+            treeBytes +=
+                    node.toBuilder().setImportedRevision(Long.MAX_VALUE).build().getSerializedSize()
+                            + (existing == null ? TreePaths.key(op.getPath()).length : -existing.getSerializedSize());
             heapBytes += tree.growth(op.toBuilder().setNode(node).build())
                     + (op.getChildren().getCreated() == 0 ? 0 : DataTree.sizeOfEntry(op.getPath()));
         }
@@ -192,7 +194,8 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache) {
                 new WebException(409, "the parent of " + path + " was deleted during the import");
             default ->
                 new WebException(
-                        400, path + ": " + reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+                        400,
+                        path + ": " + reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
         };
     }
 

@@ -94,7 +94,7 @@ public final class ZooKeeperAdapter {
     /** Serves the tree over HTTP as well. */
     public void addTo(WebRoutes routes) {
         new ZnodeRoutes(shared.replica(), shared.treeCache(), services, shared.loop()).addTo(routes);
-        new ZnodeImportRoutes(shared.replica(), shared.treeCache()).addTo(routes);
+        new ZnodeImportRoutes(shared.replica(), shared.treeCache(), shared.options()).addTo(routes);
     }
 
     /** Serves a new connection. {@code commonName} supplies the user from the client certificate, once presented. */

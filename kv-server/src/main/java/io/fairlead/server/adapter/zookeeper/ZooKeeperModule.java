@@ -16,9 +16,6 @@ import java.util.stream.Stream;
 
 /** ZooKeeper's protocol and the HTTP API for znodes, if a port is set. */
 public final class ZooKeeperModule implements AdapterModule {
-    /** Besides a request, its command holds the identities of the client. */
-    private static final int COMMAND_OVERHEAD_BYTES = 128 << 10;
-
     private static final Option PORT = Option.of(
             "zookeeper-port",
             ValueType.NUMBER,
@@ -73,9 +70,7 @@ public final class ZooKeeperModule implements AdapterModule {
         }
         ZooKeeperOptions options = ZooKeeperOptions.read(
                 context.options(), context.replica().memory().maxResponseBytes());
-        if (options.maxBufferBytes() > ZooKeeperOptions.DEFAULT_BUFFER_BYTES) {
-            context.replica().allowTreeRequests(options.maxBufferBytes() + COMMAND_OVERHEAD_BYTES);
-        }
+        context.replica().allowTreeRequests(options.raisedCommandBytes());
         if (options.hasSasl()) {
             context.authenticator().storeSaslSecrets();
         }

@@ -11,11 +11,13 @@ import org.slf4j.LoggerFactory;
 
 /** What a member accepts from its own ZooKeeper clients. The store knows none of it, so members may differ. */
 record ZooKeeperOptions(int minSessionMillis, int maxSessionMillis, int maxBufferBytes, boolean hasSasl) {
-    static final int DEFAULT_BUFFER_BYTES = 0xF_FFFF;
-
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperOptions.class);
+    private static final int DEFAULT_BUFFER_BYTES = 0xF_FFFF;
     private static final int MIN_BUFFER_BYTES = 1024;
     private static final int MAX_BUFFER_BYTES = 16 << 20;
+
+    /** Besides a request, its command holds the identities of the client. */
+    private static final int COMMAND_OVERHEAD_BYTES = 128 << 10;
 
     private static final Option MIN_SESSION = Option.of(
             "zookeeper-min-session-timeout",
@@ -47,7 +49,7 @@ record ZooKeeperOptions(int minSessionMillis, int maxSessionMillis, int maxBuffe
         Duration max = values.duration(MAX_SESSION);
         if (min.compareTo(Duration.ofSeconds(1)) < 0
                 || min.compareTo(max) > 0
-                || max.compareTo(Duration.ofHours(480)) > 0) {
+                || max.compareTo(Duration.ofDays(20)) > 0) {
             problems.add("--" + MIN_SESSION.label() + " is " + values.text(MIN_SESSION) + " and --"
                     + MAX_SESSION.label() + " is " + values.text(MAX_SESSION)
                     + ", must be 1s to 480h with the minimum not above the maximum");
@@ -80,6 +82,11 @@ record ZooKeeperOptions(int minSessionMillis, int maxSessionMillis, int maxBuffe
             LOG.warn("jute.maxbuffer is outside the range of --{}: value={} used={}", MAX_BUFFER.label(), wanted, used);
         }
         return used;
+    }
+
+    /** The size of a write that must be accepted because the limit of a request was raised; 0 if it was not. */
+    int raisedCommandBytes() {
+        return maxBufferBytes > DEFAULT_BUFFER_BYTES ? maxBufferBytes + COMMAND_OVERHEAD_BYTES : 0;
     }
 
     /** Returns the timeout of a new session. */

@@ -1,8 +1,10 @@
 package io.fairlead.server.api.http;
 
+import io.fairlead.server.replica.Replica;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param errors turns a failure into a response in the protocol's own form; also used for the handler's failures
  * @param token finds a token in the query (first) or the headers where the protocol has its own place for one; else null
  * @param maxStaleness finds in the query how old the data may be when no quorum is reachable; zero for consistent reads
- * @param carriesDocuments whether the body may be as large as configuration documents need
+ * @param bodyBytes the size of a body that is accepted even if {@code --max-request-bytes} is lower
  */
 public record RoutePolicy(
         Access access,
         Function<Throwable, WebResponse> errors,
         BiFunction<RequestFields, RequestFields, @Nullable String> token,
         Function<RequestFields, Duration> maxStaleness,
-        boolean carriesDocuments) {
+        ToIntFunction<Replica> bodyBytes) {
     /** The policy of the native API, and of every route that states no other. */
-    public static final RoutePolicy DEFAULT =
-            new RoutePolicy(Access.USERS, WebErrors::of, (query, headers) -> null, query -> Duration.ZERO, false);
+    public static final RoutePolicy DEFAULT = new RoutePolicy(
+            Access.USERS, WebErrors::of, (query, headers) -> null, query -> Duration.ZERO, replica -> 0);
 
     /** Who may call a route when authentication is enabled. The handler still checks permissions. */
     public enum Access {
@@ -39,17 +41,17 @@ public record RoutePolicy(
 
     /** Returns a copy with another access rule. */
     public RoutePolicy withAccess(Access newAccess) {
-        return new RoutePolicy(newAccess, errors, token, maxStaleness, carriesDocuments);
+        return new RoutePolicy(newAccess, errors, token, maxStaleness, bodyBytes);
     }
 
     /** Returns a copy with another form of errors. */
     public RoutePolicy withErrors(Function<Throwable, WebResponse> newErrors) {
-        return new RoutePolicy(access, newErrors, token, maxStaleness, carriesDocuments);
+        return new RoutePolicy(access, newErrors, token, maxStaleness, bodyBytes);
     }
 
     /** Returns a copy that also looks for a token in the query and the headers. */
     public RoutePolicy withToken(BiFunction<RequestFields, RequestFields, @Nullable String> newToken) {
-        return new RoutePolicy(access, errors, newToken, maxStaleness, carriesDocuments);
+        return new RoutePolicy(access, errors, newToken, maxStaleness, bodyBytes);
     }
 
     /**
@@ -58,12 +60,16 @@ public record RoutePolicy(
      * @param defaultMaxAge applies to requests without that parameter
      */
     public RoutePolicy withStaleReads(Duration defaultMaxAge) {
-        return new RoutePolicy(
-                access, errors, token, query -> StaleParameter.maxAge(query, defaultMaxAge), carriesDocuments);
+        return new RoutePolicy(access, errors, token, query -> StaleParameter.maxAge(query, defaultMaxAge), bodyBytes);
     }
 
     /** Returns a copy for a route whose body carries configuration documents. */
     public RoutePolicy withDocuments() {
-        return new RoutePolicy(access, errors, token, maxStaleness, true);
+        return withBodyBytes(replica -> replica.documentSizes().requestBytes());
+    }
+
+    /** Returns a copy for a route whose body may be larger than that of other requests. */
+    public RoutePolicy withBodyBytes(ToIntFunction<Replica> newBodyBytes) {
+        return new RoutePolicy(access, errors, token, maxStaleness, newBodyBytes);
     }
 }

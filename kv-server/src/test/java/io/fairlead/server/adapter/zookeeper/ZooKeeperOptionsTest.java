@@ -29,6 +29,7 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -49,14 +50,14 @@ class ZooKeeperOptionsTest {
                         "--bcrypt-cost=4",
                         "--zookeeper-min-session-timeout=2s",
                         "--zookeeper-max-session-timeout=2m",
-                        "--zookeeper-max-buffer-bytes=3000000")
+                        "--zookeeper-max-buffer-bytes=16777216")
                 .start();
         http = AdapterSupport.http(kv.members().get(0));
         teams = Teams.enable(http).user("ann", "write znode /ann").user("bob", "write znode /bob");
         // Only sections with a name such as "user:password" exist, so other clients in this JVM do not use SASL.
         Configuration.setConfiguration(new Configuration() {
             @Override
-            public AppConfigurationEntry[] getAppConfigurationEntry(String section) {
+            public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String section) {
                 String[] parts = section.split(":", 2);
                 return parts.length < 2
                         ? null
@@ -143,13 +144,13 @@ class ZooKeeperOptionsTest {
     @Test
     void the_options_bound_session_timeouts_and_znodes() throws Exception {
         ZooKeeper zk = connect("root:root", 600_000);
-        zk.create("/large", new byte[2_999_000], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        zk.create("/large", new byte[16_777_100], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
         assertThat(zk.getSessionTimeout()).isEqualTo(120_000);
-        assertThat(zk.exists("/large", false).getDataLength()).isEqualTo(2_999_000);
-        assertThatThrownBy(() -> zk.setData("/large", new byte[3_000_000], -1))
+        assertThat(zk.exists("/large", false).getDataLength()).isEqualTo(16_777_100);
+        assertThatThrownBy(() -> zk.setData("/large", new byte[16_777_216], -1))
                 .isInstanceOf(KeeperException.ConnectionLossException.class);
-        assertThat(ask("conf")).contains("minSessionTimeout=2000\nmaxSessionTimeout=120000\njute.maxbuffer=3000000\n");
+        assertThat(ask("conf")).contains("minSessionTimeout=2000\nmaxSessionTimeout=120000\njute.maxbuffer=16777216\n");
         assertThat(ask("mntr")).contains("zk_server_state\tstandalone\n").doesNotContain("followers");
     }
 

@@ -31,7 +31,8 @@ public final class ZooKeeperCommands {
 
     static final class ImportOptions {
         @Option(names = "--log-dir", paramLabel = "DIR", description = "ZooKeeper's dataLogDir, if it is separate.")
-        @Nullable Path logDirectory;
+        @Nullable
+        Path logDirectory;
 
         @Option(names = "--no-log", description = "Import the snapshot alone, without the writes after it.")
         boolean skipsLog;
@@ -163,7 +164,9 @@ public final class ZooKeeperCommands {
                 "log",
                 source.path("transactions").asLong() + " transactions, up to zxid "
                         + source.path("lastZxid").asText()
-                        + (source.has("lastTime") ? " of " + source.path("lastTime").asText() : ""));
+                        + (source.has("lastTime")
+                                ? " of " + source.path("lastTime").asText()
+                                : ""));
         line("digest", source.path("digest").asText());
         for (String count : List.of("new", "unchanged", "excluded")) {
             line(count, znodes(report.path(count).asLong()));
@@ -188,7 +191,8 @@ public final class ZooKeeperCommands {
                 .limit(LISTED_PATHS)
                 .map(item -> item.isTextual()
                         ? item.asText()
-                        : item.path("path").asText() + " (" + item.path("reason").asText() + ")")
+                        : item.path("path").asText() + " ("
+                                + item.path("reason").asText() + ")")
                 .forEach(text -> line("", text));
         if (items.size() > LISTED_PATHS) {
             line("", "and " + (items.size() - LISTED_PATHS) + " more; -w json lists all");

@@ -44,7 +44,8 @@ final class SnappyBlocks extends InputStream {
             in.reset();
             byte[] compressed = in.readBuffer();
             try {
-                new Snappy().decode(Unpooled.wrappedBuffer(compressed == null ? new byte[0] : compressed), block.clear());
+                new Snappy()
+                        .decode(Unpooled.wrappedBuffer(compressed == null ? new byte[0] : compressed), block.clear());
             } catch (RuntimeException e) {
                 throw new IOException("invalid Snappy block", e);
             }

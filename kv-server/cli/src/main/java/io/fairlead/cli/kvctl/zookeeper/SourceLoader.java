@@ -30,6 +30,8 @@ public final class SourceLoader {
     private long reachedZxid;
 
     /**
+     * The state that was read.
+     *
      * @param afterZxid the start of the next epoch, which is above what any server of the ensemble has shown to clients
      * @param description which files were read, for the preview
      */
@@ -113,7 +115,8 @@ public final class SourceLoader {
         }
         description.put("transactions", replay.count());
         if (replay.count() > 0) {
-            description.put("lastTime", Instant.ofEpochMilli(replay.timeMillis()).toString());
+            description.put(
+                    "lastTime", Instant.ofEpochMilli(replay.timeMillis()).toString());
         }
     }
 

@@ -24,7 +24,8 @@ final class SourceNode {
     byte @Nullable [] data;
 
     /** Null if the ACL was first used while the snapshot was written. The log then has it. */
-    @Nullable List<ZnodeAcl> acl;
+    @Nullable
+    List<ZnodeAcl> acl;
 
     long czxid;
     long mzxid;
@@ -65,7 +66,11 @@ final class SourceNode {
         }
         ByteBuffer stat = ByteBuffer.allocate(60);
         stat.putLong(czxid).putLong(mzxid).putLong(pzxid).putLong(ctime).putLong(mtime);
-        crc.update(stat.putInt(version).putInt(created).putInt(aversion).putLong(owner).flip());
+        crc.update(stat.putInt(version)
+                .putInt(created)
+                .putInt(aversion)
+                .putLong(owner)
+                .flip());
         return crc.getValue();
     }
 

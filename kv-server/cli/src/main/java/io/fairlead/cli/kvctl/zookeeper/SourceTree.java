@@ -59,7 +59,8 @@ public final class SourceTree {
     void remove(String path) {
         SourceNode node = nodes.remove(path);
         if (node != null) {
-            ephemerals.computeIfPresent(node.owner, (any, paths) -> paths.remove(path) && paths.isEmpty() ? null : paths);
+            ephemerals.computeIfPresent(
+                    node.owner, (any, paths) -> paths.remove(path) && paths.isEmpty() ? null : paths);
             grow(-sizeOf(path, node));
         }
     }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Sends the znodes of a source to a cluster in batches, first for a preview and then to be stored. */
@@ -92,13 +93,11 @@ public final class TreeImport {
     private void select(List<String> excluded, JsonNode capacity, ObjectNode report, ArrayNode problems) {
         ArrayNode ephemeral = report.putArray("ephemeral");
         ArrayNode reserved = report.putArray("reserved");
-        long maxBytes = capacity.path("nodeBytes").asLong();
         long excludedCount = 0;
         List<String> all = new ArrayList<>(source.tree().nodes().keySet());
         all.sort(TreeImport::compareDepthFirst);
         for (String path : all) {
             SourceNode node = node(path);
-            int bytes = node.toOp(path).build().getSerializedSize();
             if (NodeImport.isReserved(path)) {
                 if (!TreePaths.BUILT_IN.containsKey(path)) {
                     reserved.add(path);
@@ -107,15 +106,27 @@ public final class TreeImport {
                 excludedCount++;
             } else if (node.isEphemeral()) {
                 ephemeral.add(path);
-            } else if (bytes > maxBytes) {
-                problems.addObject()
-                        .put("path", path)
-                        .put("reason", bytes + " bytes with its path and ACL, the limit is " + maxBytes);
             } else {
-                paths.add(path);
+                sizeProblem(path, node, capacity)
+                        .ifPresentOrElse(
+                                reason -> problems.addObject().put("path", path).put("reason", reason),
+                                () -> paths.add(path));
             }
         }
         report.put("excluded", excludedCount);
+    }
+
+    private static Optional<String> sizeProblem(String path, SourceNode node, JsonNode capacity) {
+        int bytes = node.toOp(path).build().getSerializedSize();
+        return excess(node.dataLength(), capacity.path("dataBytes"), "--zookeeper-max-buffer-bytes")
+                .or(() -> excess(bytes, capacity.path("nodeBytes"), "the limit znodes_item"))
+                .or(() -> excess(bytes, capacity.path("requestBytes"), "--max-request-bytes"));
+    }
+
+    private static Optional<String> excess(int bytes, JsonNode allowed, String limit) {
+        return bytes > allowed.asLong()
+                ? Optional.of(bytes + " bytes, but " + limit + " allows " + allowed.asLong())
+                : Optional.empty();
     }
 
     /** A container's children follow it at once, before the cluster would delete it as empty. */
@@ -131,7 +142,8 @@ public final class TreeImport {
     }
 
     private void checkCapacity(JsonNode capacity, long added, ArrayNode problems) {
-        Consumer<String> report = reason -> problems.addObject().put("path", "/").put("reason", reason);
+        Consumer<String> report =
+                reason -> problems.addObject().put("path", "/").put("reason", reason);
         long nodes = capacity.path("nodes").asLong();
         if (added > Math.max(0, nodes)) {
             report.accept("the limit znodes_keys allows " + nodes + " more znodes");
