@@ -9,6 +9,7 @@
   <!-- Suppresses repeated messages, which would fill the disk and hide the first error. -->
   <appender name="REPEATS" class="io.fairlead.server.logging.Repeats"><appender-ref ref="STDERR"/></appender>
   <logger name="io.netty" level="WARN"/>
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <logger name="io.vertx" level="WARN"/>
   <!-- This logger reports malformed requests and broken connections at ERROR, so any client could fill the disk. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF"/>
