@@ -118,6 +118,7 @@ nav:
       - Failure modes: operations/failure-modes.md
       - Troubleshooting: operations/troubleshooting.md
       - Key history and rollback: operations/history.md
+      - Import from ZooKeeper: operations/zookeeper-import.md
       - Web console: operations/console.md
   - Raft library:
       - Tutorial: library/tutorial.md
