@@ -278,7 +278,7 @@ class SettingsTest {
         assertRefused("needs a certificate: set --cert-file and --key-file", secure);
         assertRefused(
                 "--cert-file and --key-file must be set together, but --key-file is missing", secure, "--cert-file=a");
-        assertRefused("use one scheme per port", secure + ",http://127.0.0.1:2379", "--auto-tls");
+        assertRefused("use one scheme per port", secure, "--listen-metrics-urls=http://127.0.0.1:2379", "--auto-tls");
         assertRefused("needs a certificate: set --peer-cert-file", "--listen-peer-urls=https://127.0.0.1:2380");
         assertRefused(
                 "use https:// for all peer URLs or for none",

@@ -8,9 +8,7 @@ import io.fairlead.server.tls.TlsRules;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +39,13 @@ final class UrlSchemeValidator {
                 problems.add("client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
             }
         }
-        Set<String> secureAddresses = new HashSet<>();
-        secure.forEach(endpoint -> secureAddresses.add(endpoint.toString()));
-        all.stream()
-                .filter(endpoint ->
-                        !endpoint.isSecure() && endpoint.port() != 0 && secureAddresses.contains(endpoint.toString()))
+        // Only a client port can serve both schemes.
+        metrics.stream()
+                .filter(url -> url.port() != 0 && !clients.contains(url))
+                .filter(url -> all.contains(new HostPortUrl(url.host(), url.port(), !url.isSecure())))
                 .findFirst()
-                .ifPresent(endpoint ->
-                        problems.add(endpoint + " is listed with both http:// and https://: use one scheme per port"));
+                .ifPresent(url -> problems.add(url + " is listed with both http:// and https://: use one scheme per"
+                        + " port in --listen-metrics-urls"));
         if (secure.isEmpty() && isTlsConfigured(rules)) {
             LOG.warn("client TLS options have no effect: --listen-client-urls has no https:// URL");
         } else if (!plain.isEmpty() && rules.asksForCertificates()) {

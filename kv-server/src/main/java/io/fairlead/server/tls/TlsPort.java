@@ -2,6 +2,7 @@ package io.fairlead.server.tls;
 
 import io.fairlead.raft.netty.Tls;
 import io.fairlead.server.StartException;
+import io.fairlead.server.common.Internal;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -31,7 +32,9 @@ public final class TlsPort {
     private static final int MAX_THREADS = 4;
     private static final long IDLE_SECONDS = 10;
     /** Runs peer handshakes. Few members connect at a time, and idle threads exit. */
-    private static final Executor HANDSHAKES = newHandshakeExecutor();
+    /** Runs the slow parts of handshakes, which would delay the other connections of an event loop. */
+    @Internal
+    public static final Executor HANDSHAKES = newHandshakeExecutor();
 
     private final TlsRules rules;
     private final Encryption encryption;

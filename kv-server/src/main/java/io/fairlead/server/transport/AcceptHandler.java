@@ -49,7 +49,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
         return new AcceptHandler(connection -> {
             if (!options.isSsl()) {
                 ConnectionGuard.of(connection, budget);
-                connection.pipeline().addFirst(new TlsOnPlaintextDetector());
+                connection.pipeline().addFirst(new TlsDetector(FixedSslEngineOptions.contextOf(options)));
             }
         });
     }

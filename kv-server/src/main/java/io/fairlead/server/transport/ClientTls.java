@@ -30,6 +30,11 @@ final class ClientTls {
                 .setEnabledSecureTransportProtocols(new LinkedHashSet<>(port.versions()));
     }
 
+    /** Configures a plaintext port to accept TLS as well, which {@link TlsDetector} then starts. */
+    void configureOptional(HttpServerOptions options) {
+        options.setSslEngineOptions(new FixedSslEngineOptions(context));
+    }
+
     /** Must be called for each new connection. */
     void initConnection(Channel channel) {
         if (!clientCertAuth) {

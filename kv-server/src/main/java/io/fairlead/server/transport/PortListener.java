@@ -83,7 +83,9 @@ final class PortListener implements Deployable {
         Vertx vertx = context.owner();
         List<Future<HttpServer>> opened = new ArrayList<>();
         for (HostPortUrl address : addresses) {
-            opened.add(listen(vertx, address, http, true));
+            if (!address.isSecure() || !hasBothSchemes(address)) {
+                opened.add(listen(vertx, address, http, true));
+            }
         }
         for (DedicatedPorts side : dedicatedPorts) {
             for (HostPortUrl address : side.addresses()) {
@@ -94,6 +96,12 @@ final class PortListener implements Deployable {
             }
         }
         return Future.all(opened);
+    }
+
+    private boolean hasBothSchemes(HostPortUrl address) {
+        return address.port() != 0
+                && addresses.contains(address)
+                && addresses.contains(new HostPortUrl(address.host(), address.port(), !address.isSecure()));
     }
 
     private Future<HttpServer> listen(
@@ -158,6 +166,8 @@ final class PortListener implements Deployable {
                         .setInitialWindowSize(STREAM_WINDOW_BYTES));
         if (address.isSecure()) {
             tls.orElseThrow().configure(options);
+        } else if (hasBothSchemes(address)) {
+            tls.orElseThrow().configureOptional(options);
         }
         return options;
     }

@@ -19,6 +19,7 @@ import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.netty.pkitesting.X509Bundle;
@@ -210,6 +211,46 @@ class TlsTest {
                                 HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("\"peerURLs\":[\"https://127.0.0.1:" + member.peerPort + "\"]");
+    }
+
+    @Test
+    void a_port_that_is_listed_with_both_schemes_serves_both() throws Exception {
+        OneMember member = new OneMember("n1");
+        String address = "127.0.0.1:" + member.port;
+        member.startWithPeerCertificates(
+                member.peerUrl(),
+                "--listen-client-urls=https://" + address + ",http://" + address,
+                "--host-whitelist=n1.example");
+
+        member.put("a");
+
+        for (HttpClient.Version version : HttpClient.Version.values()) {
+            HttpResponse<Void> secure =
+                    http(version).send(get("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding());
+            assertThat(secure.version()).isEqualTo(version);
+            assertThat(secure.statusCode()).isEqualTo(200);
+            assertThat(http(version)
+                            .send(get("http://" + address + "/version"), HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .as("the host name is checked without TLS")
+                    .isEqualTo(421);
+        }
+        assertThat(firstWords("wss://" + address + "/v3/watch")).contains("\"created\":true");
+        ManagedChannel plain = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                .build();
+        try {
+            assertThat(KVGrpc.newBlockingStub(plain)
+                            .range(RangeRequest.newBuilder().setKey(utf8("a")).build())
+                            .getCount())
+                    .isOne();
+        } finally {
+            plain.shutdownNow();
+        }
+        HttpClient withoutCertificate =
+                HttpClient.newBuilder().sslContext(certificates.client(null)).build();
+        assertThatExceptionOfType(IOException.class)
+                .isThrownBy(() -> withoutCertificate.send(
+                        get("https://" + address + "/version"), HttpResponse.BodyHandlers.discarding()));
     }
 
     @Test
