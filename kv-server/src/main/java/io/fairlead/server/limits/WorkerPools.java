@@ -5,6 +5,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -52,9 +53,11 @@ public final class WorkerPools {
         return CompletableFuture.supplyAsync(work, task -> COSTLY.execute(new CostlyTask(inputBytes, task)));
     }
 
-    /** Creates a thread for one background job whose steps may be slow. Its tasks run in order. */
-    public static Executor single(String name) {
-        return pool(name, 1, new LinkedBlockingQueue<>());
+    /** Creates a thread for one background job whose steps may be slow. Its tasks run in order. Shut it down with its owner. */
+    public static ExecutorService single(String name) {
+        ThreadPoolExecutor pool = pool(name, 1, new LinkedBlockingQueue<>());
+        pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        return pool;
     }
 
     private static ThreadPoolExecutor pool(String name, int threads, BlockingQueue<Runnable> queue) {

@@ -74,7 +74,7 @@ record FourLetterWords(
                 + "\nminSessionTimeout=" + options.minSessionMillis()
                 + "\nmaxSessionTimeout=" + options.maxSessionMillis()
                 + "\njute.maxbuffer=" + options.maxBufferBytes()
-                + "\nserverId=" + shared.replica().memberId() + "\n";
+                + "\nserverId=" + (shared.replica().memberId() & Long.MAX_VALUE) + "\n";
     }
 
     private static String fileDescriptors() {

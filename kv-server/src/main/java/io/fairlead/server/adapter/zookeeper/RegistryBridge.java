@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ final class RegistryBridge {
     private final Registry registry;
     private final ServiceNodeCodec codec;
     private final Executor loop;
-    private final Executor thread = WorkerPools.single("zookeeper-registry-sync");
+    private final ExecutorService thread = WorkerPools.single("zookeeper-registry-sync");
     private IdentityHashMap<Znode, NodeState> states = new IdentityHashMap<>();
     private long parseNanosLeft;
     private boolean hasStates;
@@ -160,6 +161,11 @@ final class RegistryBridge {
             hasStates = false;
             thread.execute(() -> remember(new IdentityHashMap<>(), 0));
         }
+    }
+
+    /** Ends the thread. May be called from any thread. */
+    void close() {
+        thread.shutdownNow();
     }
 
     private void remember(IdentityHashMap<Znode, NodeState> current, long heapBytes) {

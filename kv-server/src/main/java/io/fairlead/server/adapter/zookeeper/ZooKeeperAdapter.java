@@ -86,6 +86,7 @@ public final class ZooKeeperAdapter {
                 rules.port(),
                 new Ensemble(replica, context.config().electionTimeout()));
         bridge = new RegistryBridge(replica, treeCache, registry, services, loop);
+        context.host().beforeShutdown(bridge::close);
         registry.addListener(any -> haveServicesChanged = true);
         var unused =
                 eventLoop.scheduleWithFixedDelay(() -> loop.execute(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
