@@ -64,6 +64,7 @@ class ZooKeeperImportTest {
             assertThat(run(data + " --yes").err()).contains("no transaction log", "--log-dir");
             assertThat(run(config + " --dry-run").out())
                     .contains(".snappy", "digest      matches", "/live/ephemeral", "(dry run)");
+            assertThat(run(config + " --yes --exclude /app/queu").err()).contains("'/app/queu'", "no such znode");
             assertThat(member.server().replica().revision()).isLessThan(100);
             assertThat(run(config + " --yes --exclude /app/queue").out()).contains("Imported");
             assertThat(run(config + " --yes").out()).contains("Imported 2 znodes.");

@@ -31,8 +31,7 @@ public final class ZooKeeperCommands {
 
     static final class ImportOptions {
         @Option(names = "--log-dir", paramLabel = "DIR", description = "ZooKeeper's dataLogDir, if it is separate.")
-        @Nullable
-        Path logDirectory;
+        @Nullable Path logDirectory;
 
         @Option(names = "--no-log", description = "Import the snapshot alone, without the writes after it.")
         boolean skipsLog;
@@ -159,10 +158,11 @@ public final class ZooKeeperCommands {
 
     private void printPreview(JsonNode report, String policy) {
         JsonNode source = report.path("source");
+        long transactions = source.path("transactions").asLong();
         line("snapshot", source.path("snapshot").asText());
         line(
                 "log",
-                source.path("transactions").asLong() + " transactions, up to zxid "
+                transactions + (transactions == 1 ? " transaction" : " transactions") + ", up to zxid "
                         + source.path("lastZxid").asText()
                         + (source.has("lastTime")
                                 ? " of " + source.path("lastTime").asText()

@@ -93,6 +93,13 @@ public final class TreeImport {
     private void select(List<String> excluded, JsonNode capacity, ObjectNode report, ArrayNode problems) {
         ArrayNode ephemeral = report.putArray("ephemeral");
         ArrayNode reserved = report.putArray("reserved");
+        for (String top : excluded) {
+            if (!source.tree().nodes().containsKey(top)) {
+                throw new CommandException(
+                        CommandException.BAD_OPTION,
+                        "invalid --exclude '" + top + "': ZooKeeper's data has no such znode");
+            }
+        }
         long excludedCount = 0;
         List<String> all = new ArrayList<>(source.tree().nodes().keySet());
         all.sort(TreeImport::compareDepthFirst);
