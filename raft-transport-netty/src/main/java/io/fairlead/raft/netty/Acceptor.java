@@ -131,9 +131,10 @@ final class Acceptor {
                     HandshakeRefusal.WRONG_CLUSTER,
                     "member " + hello.memberId() + " belongs to cluster " + Long.toHexString(hello.clusterId())
                             + ", member " + config.memberId() + " to " + Long.toHexString(config.clusterId())
-                            + ". If the cluster was recovered from a disaster, member " + hello.memberId()
-                            + " is no longer part of it: stop it, move its data directory aside, and add it again with"
-                            + " an empty one");
+                            + ". One of the two was left out of a disaster recovery, or started a new cluster instead of"
+                            + " joining. Find out which cluster has your data. The member of the other one is no longer"
+                            + " part of it: stop that member, move its data directory aside, and add it again with an"
+                            + " empty one");
         }
         if (hello.receiverId() != config.memberId()) {
             return refusal(
