@@ -13,9 +13,12 @@ case "$options ${FAIRLEAD_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" in
   *-Xmx* | *HeapSize=*) ;;
   *-Xms64m*) [ "$heap" -lt 512 ] || options="$options -Xms192m" ;;
 esac
+# A script's background commands inherit an ignored SIGINT, which Java, unlike etcd, would then ignore too.
+signals=
+env --default-signal=INT true 2>/dev/null && signals="env --default-signal=INT"
 # Java 17 ignores the class archive of a copied installation. -Xlog suppresses the harmless warning.
 # shellcheck disable=SC2086
-exec "$java" "-Xmx${heap}m" $options "$natives" ${classes:+"$classes" "-Xlog:cds*=off"} \
+exec $signals "$java" "-Xmx${heap}m" $options "$natives" ${classes:+"$classes" "-Xlog:cds*=off"} \
   "-XX:OnOutOfMemoryError=echo '$advice'" ${FAIRLEAD_JAVA_OPTS:-} \
   ${log:+"-Dlogback.configurationFile=$log"} \
   "$main" "$@"
