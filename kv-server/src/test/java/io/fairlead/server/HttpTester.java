@@ -89,8 +89,18 @@ public final class HttpTester {
 
     /** Opens a stream of server-sent events. */
     public Events events(String path, String... headers) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(root + path)).header("Accept", "text/event-stream");
+        return events(HttpRequest.newBuilder(URI.create(root + path)), headers);
+    }
+
+    /** Opens a stream of server-sent events with a POST request. */
+    public Events postForEvents(String path, String body, String... headers) {
+        return events(
+                HttpRequest.newBuilder(URI.create(root + path)).POST(HttpRequest.BodyPublishers.ofString(body)),
+                headers);
+    }
+
+    private Events events(HttpRequest.Builder request, String... headers) {
+        request.header("Accept", "text/event-stream");
         if (headers.length > 0) {
             request.headers(headers);
         }

@@ -59,7 +59,7 @@ class TeamRoutesTest {
             + "|.*/v[13]/auth/(user|role|permission).*";
 
     /** Logins and the console's files name no object. Streams do not end; the tests of each protocol cover them. */
-    private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events";
+    private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events|POST /registry/v1/subscribe";
 
     private static final String[] ANONYMOUS = {};
 

@@ -27,6 +27,14 @@ final class ConfigJson {
         return WebResponse.json(200, object + "\n");
     }
 
+    /** Reads the fields that name a document in a request. */
+    static DocumentId documentId(ObjectNode json) {
+        return new DocumentId(
+                RegistryJson.field(json, "namespace", DocumentId.DEFAULT_NAMESPACE),
+                RegistryJson.field(json, "group", DocumentId.DEFAULT_GROUP),
+                RegistryJson.field(json, "name", ""));
+    }
+
     static ObjectNode of(DocumentId id) {
         return object().put("namespace", id.namespace())
                 .put("group", id.group())

@@ -15,6 +15,7 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -89,6 +90,30 @@ final class RegistryJson {
                         400, "unknown field '" + excerpt(name) + "': must be one of " + String.join(", ", known));
             }
         });
+    }
+
+    /** The objects in an array field; none if it is absent. */
+    static List<ObjectNode> objectList(ObjectNode body, String name) {
+        List<ObjectNode> objects = new ArrayList<>();
+        JsonNode array = body.path(name);
+        array.forEach(one -> {
+            if (one instanceof ObjectNode object) {
+                objects.add(object);
+            }
+        });
+        if (body.hasNonNull(name) && (!array.isArray() || objects.size() < array.size())) {
+            throw new WebException(400, "'" + name + "' must be an array of objects");
+        }
+        return objects;
+    }
+
+    /** The text of a field. It is required if the default value is empty. */
+    static String field(ObjectNode json, String name, String defaultValue) {
+        JsonNode text = json.path(name);
+        if (text.isMissingNode() && defaultValue.isEmpty()) {
+            throw new WebException(400, "'" + name + "' is missing in " + excerpt(json));
+        }
+        return text.asText(defaultValue);
     }
 
     /** The object in a request's body; an empty one if there is no body. */

@@ -25,7 +25,6 @@ import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.release.Release;
 import io.fairlead.server.service.release.ReleaseService;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
@@ -64,9 +63,9 @@ public final class ReleaseRoutes {
         RegistryJson.rejectUnknownFields(body, List.of("why", "instances", "documents"));
         String reason = body.path("why").asText("released");
         ConfigLimits.COMMENT.check(reason.length());
-        List<ObjectNode> documents = objectList(body, "documents");
+        List<ObjectNode> documents = RegistryJson.objectList(body, "documents");
         documents.forEach(one -> RegistryJson.rejectUnknownFields(one, DOCUMENT_FIELDS));
-        List<ObjectNode> instanceNodes = objectList(body, "instances");
+        List<ObjectNode> instanceNodes = RegistryJson.objectList(body, "instances");
         ConfigLimits.RELEASE_CHANGES.check((long) instanceNodes.size() + documents.size());
         if (instanceNodes.isEmpty() && documents.isEmpty()) {
             throw new WebException(400, "the release is empty: add 'instances', 'documents' or both");
@@ -76,8 +75,7 @@ public final class ReleaseRoutes {
         Caller caller = request.caller();
         boolean validates = new ConfigRequest(request).validates();
         return center.authorizeEdits(
-                        caller,
-                        documents.stream().map(ReleaseRoutes::documentId).toList())
+                        caller, documents.stream().map(ConfigJson::documentId).toList())
                 .thenCompose(allowed -> bodies.authorizeWrites(
                         caller,
                         instances.stream().map(Release.InstanceUpdate::key).toList()))
@@ -114,34 +112,15 @@ public final class ReleaseRoutes {
                 .toResponse();
     }
 
-    private static List<ObjectNode> objectList(ObjectNode body, String name) {
-        List<ObjectNode> objects = new ArrayList<>();
-        for (JsonNode one : body.path(name)) {
-            if (!(one instanceof ObjectNode object)) {
-                throw new WebException(400, "'" + name + "' must be an array of objects");
-            }
-            objects.add(object);
-        }
-        return objects;
-    }
-
-    private static String text(ObjectNode one, String name, String defaultValue) {
-        JsonNode text = one.path(name);
-        if (text.isMissingNode() && defaultValue.isEmpty()) {
-            throw new WebException(400, "'" + name + "' is missing in " + RegistryJson.excerpt(one));
-        }
-        return text.asText(defaultValue);
-    }
-
     /** Parses an instance update. Its field names, key and status are validated before the store is read. */
     private static Release.InstanceUpdate parseInstanceUpdate(ObjectNode one) {
         RegistryJson.rejectUnknownFields(one, FIELDS);
         return RegistryRoutes.validated(() -> {
             InstanceKey key = new InstanceKey(
-                    text(one, "namespace", InstanceKey.DEFAULT_NAMESPACE),
-                    text(one, "group", InstanceKey.DEFAULT_GROUP),
-                    text(one, "service", ""),
-                    text(one, "id", ""));
+                    RegistryJson.field(one, "namespace", InstanceKey.DEFAULT_NAMESPACE),
+                    RegistryJson.field(one, "group", InstanceKey.DEFAULT_GROUP),
+                    RegistryJson.field(one, "service", ""),
+                    RegistryJson.field(one, "id", ""));
             JsonNode status = one.path("status");
             InstanceStatus override = status.isMissingNode() || status.isNull()
                     ? null
@@ -155,17 +134,10 @@ public final class ReleaseRoutes {
         });
     }
 
-    private static DocumentId documentId(ObjectNode one) {
-        return new DocumentId(
-                text(one, "namespace", DocumentId.DEFAULT_NAMESPACE),
-                text(one, "group", DocumentId.DEFAULT_GROUP),
-                text(one, "name", ""));
-    }
-
     private Release.DocumentUpdate parseDocumentUpdate(
             Caller caller, String reason, ObjectNode one, boolean validates) {
-        DocumentId id = documentId(one);
-        String content = text(one, "content", "");
+        DocumentId id = ConfigJson.documentId(one);
+        String content = RegistryJson.field(one, "content", "");
         if (one.path("content").isContainerNode() || one.path("content").isNull()) {
             throw new WebException(
                     400, "'content' of " + id.name() + " must be a string with the text of the document");

@@ -5,8 +5,10 @@ import io.fairlead.server.limits.LimitGroup;
 
 /** The limits of the native API that do not belong to the registry or the config center. */
 final class RestLimits {
-    static final LimitGroup GROUP = new LimitGroup("Cluster status API");
+    static final LimitGroup GROUP = new LimitGroup("Native HTTP API");
 
+    static final Limit SUBSCRIBED =
+            GROUP.number("subscription_entries", "Number of services and documents in one subscription", 1_000, "");
     static final Limit CLUSTER_QUERIES =
             GROUP.number("cluster_concurrent_queries", "Number of concurrent requests that query all members", 64, "");
     static final Limit REVISIONS =

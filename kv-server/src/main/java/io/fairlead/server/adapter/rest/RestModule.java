@@ -60,6 +60,7 @@ public final class RestModule implements AdapterModule {
                         context.replica().memory())
                 .addTo(routes);
         new ReleaseRoutes(releases, context.configCenter(), context.replica()).addTo(routes);
+        new SubscriptionRoutes(context).addTo(routes);
         ClusterRoutes.add(
                 routes,
                 context.peerHandler(),

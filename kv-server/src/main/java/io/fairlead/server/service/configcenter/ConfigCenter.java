@@ -3,6 +3,9 @@ package io.fairlead.server.service.configcenter;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.watch.WatchEvents;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores configuration documents with their version history. Each change is one compare-and-swap transaction: if two
@@ -197,6 +201,16 @@ public final class ConfigCenter {
         return versionTracker;
     }
 
+    /** Returns the version that a client gets, and records that it has it; null if the document is not published. */
+    public @Nullable DocumentVersion serve(DocumentSnapshot document, ConfigClient client) {
+        if (!document.isPublished()) {
+            return null;
+        }
+        DocumentVersion version = document.forClient(client);
+        versionTracker.recordRead(document.id(), client, version.number());
+        return version;
+    }
+
     /** Reads a document. The snapshot is empty if the document is not published. */
     public CompletionStage<DocumentSnapshot> read(Caller caller, DocumentId id) {
         return documents.read(caller, List.of(id), true).thenApply(found -> found.get(0));
@@ -216,6 +230,19 @@ public final class ConfigCenter {
     public CompletionStage<List<DocumentSnapshot>> readPermitted(
             Caller caller, List<DocumentId> ids, List<DocumentId> anyOf, List<DocumentId> evenIfMissing) {
         return documents.readPermitted(caller, ids, anyOf, evenIfMissing);
+    }
+
+    /** Reads documents at a revision that this member has. Those that {@code rights} do not cover appear to be unpublished. */
+    public CompletionStage<List<DocumentSnapshot>> readAt(long revision, Rights rights, List<DocumentId> ids) {
+        return ids.isEmpty() ? CompletableFuture.completedFuture(List.of()) : documents.readAt(revision, rights, ids);
+    }
+
+    /** Returns the state of a document after the last of some events, from a watcher on its key. */
+    public DocumentSnapshot decode(DocumentId id, WatchEvents events) {
+        KeyValue entry = events.events().get(events.events().size() - 1).getKv();
+        return entry.getVersion() == 0
+                ? new DocumentSnapshot(id, null, entry.getModRevision(), false)
+                : cache.decode(id, entry, entry.getModRevision());
     }
 
     /** Like {@link #read(Caller, List)}, but without the content, so that the documents may have any size. */

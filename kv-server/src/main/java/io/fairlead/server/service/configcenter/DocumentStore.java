@@ -75,7 +75,7 @@ final class DocumentStore {
                 Length.LONG,
                 store -> ids.size() == 1 && withContent
                         ? List.of(firstDocument(ids.get(0), response(store.txn(ranges))))
-                        : read(store, Rights.ALL, ids, withContent));
+                        : read(store, store.currentRevision(), Rights.ALL, ids, withContent));
     }
 
     /** See {@link ConfigCenter#readPermitted}. */
@@ -85,7 +85,7 @@ final class DocumentStore {
                 ranges(ids), (rights, attached) -> anyOf.stream().anyMatch(id -> rights.mayRead(keyOf(id))));
         return replica.read(caller, need, Freshness.LINEARIZABLE, Length.LONG, store -> {
             Rights rights = replica.rights(caller);
-            List<DocumentSnapshot> found = read(store, rights, ids, true);
+            List<DocumentSnapshot> found = read(store, store.currentRevision(), rights, ids, true);
             if (evenIfMissing.stream().noneMatch(id -> rights.mayRead(keyOf(id)))
                     && found.stream().noneMatch(one -> one.isPublished() && anyOf.contains(one.id()))) {
                 throw new AuthException(rights.denial());
@@ -94,8 +94,19 @@ final class DocumentStore {
         });
     }
 
-    private List<DocumentSnapshot> read(KvStore store, Rights rights, List<DocumentId> ids, boolean withContent) {
-        long revision = Math.max(1, store.currentRevision());
+    /** See {@link ConfigCenter#readAt}. */
+    CompletionStage<List<DocumentSnapshot>> readAt(long revision, Rights rights, List<DocumentId> ids) {
+        return replica.read(
+                Caller.SERVER,
+                Need.NOTHING,
+                Freshness.LOCAL,
+                Length.LONG,
+                store -> read(store, revision, rights, ids, true));
+    }
+
+    private List<DocumentSnapshot> read(
+            KvStore store, long at, Rights rights, List<DocumentId> ids, boolean withContent) {
+        long revision = Math.max(1, at);
         List<DocumentSnapshot> snapshots = new ArrayList<>();
         long bytes = 0;
         for (DocumentId id : ids) {

@@ -504,6 +504,43 @@ paths:
           description: The release has more than 1000 changes or exceeds the request size limit.
         default:
           $ref: '#/components/responses/Problem'
+  /registry/v1/subscribe:
+    post:
+      tags: [Service discovery]
+      summary: Follow services and documents in one stream
+      description: >-
+        Sends the current state of the named services and documents, and then their changes. A client collects the
+        events and applies them at each `commit`, so it never sees a part of an atomic release. The request needs
+        a quorum, and the stream ends when the member has been without one for 3 seconds.
+      parameters:
+        - name: client
+          in: query
+          description: 'The client name for canary releases. Default: the client''s IP address.'
+          schema:
+            type: string
+        - name: label
+          in: query
+          description: A label for canary releases. It can be repeated.
+          schema:
+            type: string
+      requestBody:
+        description: What to follow.
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/Subscription'
+      responses:
+        '200':
+          description: >-
+            A stream of the server-sent events `service`, `instance`, `document`, `refused`, `commit` and `error`.
+          content:
+            text/event-stream:
+              schema:
+                type: string
+        '413':
+          description: The request names more than 1000 services and documents, or the documents exceed 8 MiB.
+        default:
+          $ref: '#/components/responses/Problem'
   /registry/v1/openapi.json:
     get:
       tags: [OpenAPI]
@@ -2305,6 +2342,49 @@ components:
         activeSeconds:
           type: integer
           description: How long it has been active, rounded down to a multiple of 10 seconds.
+    Subscription:
+      type: object
+      description: 'What a client follows: 1 to 1000 services and documents in total.'
+      properties:
+        services:
+          type: array
+          items:
+            type: object
+            properties:
+              namespace:
+                type: string
+                description: 'The namespace. Default: `public`.'
+              group:
+                type: string
+                description: 'The group. Default: `DEFAULT_GROUP`.'
+              service:
+                type: string
+                description: The service name.
+              after:
+                type: integer
+                format: int64
+                description: The revision of the client's last `commit`. Instances that have not changed since are only listed.
+            required: [service]
+          description: The services. They need not exist.
+        documents:
+          type: array
+          items:
+            type: object
+            properties:
+              namespace:
+                type: string
+                description: 'The namespace. Default: `public`.'
+              group:
+                type: string
+                description: 'The group. Default: `DEFAULT_GROUP`.'
+              name:
+                type: string
+                description: The document name.
+              md5:
+                type: string
+                description: The digest of the content that the client has. That content is not sent again.
+            required: [name]
+          description: The documents. They need not be published.
     Release:
       type: object
       description: 'The changes of an atomic release: 1 to 1000 instances and documents in total.'

@@ -1,0 +1,123 @@
+package io.fairlead.server.adapter.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.Teams;
+import io.fairlead.server.TestMember;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The events of a subscription. The tests of {@code fairlead-client} cover releases and failures of members. */
+class SubscriptionRoutesTest {
+    private static final String PATH = "/registry/v1/subscribe";
+
+    private final TestMember member = new TestMember();
+    private final HttpTester http = new HttpTester(member.port());
+
+    SubscriptionRoutesTest() throws IOException {}
+
+    @AfterEach
+    void stop() throws IOException {
+        member.close();
+    }
+
+    private long register(String service, String id) {
+        return http.send(
+                        "PUT",
+                        "/registry/v1/services/" + service + "/instances/" + id,
+                        "{\"host\":\"h\",\"ttlSeconds\":0}")
+                .json()
+                .get("revision")
+                .asLong();
+    }
+
+    private HttpTester.Events subscribe(String body, String... headers) {
+        return http.postForEvents(PATH, body.replace('\'', '"'), headers);
+    }
+
+    private static List<String> untilCommit(HttpTester.Events events) throws InterruptedException {
+        List<String> all = new ArrayList<>();
+        for (HttpTester.Event event = events.next(); !event.kind().equals("commit"); event = events.next()) {
+            all.add(event.kind() + " " + event.data().replace('"', '\''));
+        }
+        return all;
+    }
+
+    @Test
+    void a_client_that_resumes_gets_only_the_difference_also_after_a_compaction() throws Exception {
+        long kept = register("a", "kept");
+        long after = register("a", "gone");
+        String md5 = http.send("PUT", "/config/v1/documents/d", "text")
+                .json()
+                .get("md5")
+                .asText();
+        http.send("DELETE", "/registry/v1/services/a/instances/gone");
+        long last = register("a", "new");
+        assertThat(http.send("POST", "/v3/kv/compaction", "{\"revision\":" + last + "}")
+                        .status())
+                .isEqualTo(200);
+
+        try (HttpTester.Events events = subscribe("{'services':[{'service':'A','after':" + after
+                + "}],'documents':[{'name':'d','md5':'" + md5 + "'}]}")) {
+            assertThat(untilCommit(events))
+                    .satisfiesExactly(
+                            one -> assertThat(one)
+                                    .isEqualTo(
+                                            "service {'service':0,'restored':false,'unchanged':{'kept':" + kept + "}}"),
+                            one -> assertThat(one).startsWith("instance {'service':0,'id':'new','instance':{"),
+                            one -> assertThat(one)
+                                    .contains("'published':true", md5)
+                                    .doesNotContain("'content'"));
+
+            http.send("DELETE", "/registry/v1/services/a/instances/new");
+            assertThat(untilCommit(events)).endsWith("instance {'service':0,'id':'new','instance':null}");
+        }
+    }
+
+    @Test
+    void a_team_gets_what_it_may_read_and_cannot_tell_what_else_exists() throws Exception {
+        register("bank", "1");
+        http.send("PUT", "/config/v1/documents/bank", "pin");
+        Teams teams = Teams.enable(http).user("shop", "read document shop");
+        String body =
+                "{'services':[{'service':'bank'},{'service':'none'}],'documents':[{'name':'bank'},{'name':'shop'}]}";
+        String denied = ",'status':403,'error':'permission denied: the user lacks the required permission'}";
+
+        try (HttpTester.Events events = subscribe(body, Teams.bearer(teams.token("t", "shop")))) {
+            assertThat(untilCommit(events))
+                    .containsExactly(
+                            "refused {'service':0" + denied,
+                            "refused {'service':1" + denied,
+                            "refused {'document':0" + denied,
+                            "document {'document':1,'published':false}");
+
+            teams.call("PUT", "/config/v1/documents/bank", "new pin");
+            teams.call("PUT", "/config/v1/documents/shop", "open");
+            assertThat(untilCommit(events)).singleElement().asString().contains("'content':'open'");
+
+            teams.call("DELETE", "/auth/v1/tokens/t", "");
+            assertThat(events.next().kind()).isEqualTo("error");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {}                                         | is empty
+            {'services':'a'}                           | must be an array
+            {'services':[{'name':'a'}]}                | unknown field 'name'
+            {'services':[{'service':'a','after':-1}]}  | must be a revision
+            {'documents':[{}]}                         | 'name' is missing
+            """)
+    void an_invalid_request_is_refused(String body, String reason) {
+        HttpTester.Answer answer = http.send("POST", PATH, body.replace('\'', '"'));
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.body()).contains(reason);
+    }
+}
