@@ -31,6 +31,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(KvClusterExtension.class)
 public @interface KvCluster {
+    /**
+     * The system property that has the members' client URLs, separated by commas, while the test class runs. It serves
+     * settings that are read before a test method, such as those of {@code @SpringBootTest}. Classes that use it must
+     * not run in parallel.
+     */
+    String ENDPOINTS_PROPERTY = "kvcluster.endpoints";
+
     /** The number of members, 1 to 9. */
     int members() default 1;
 

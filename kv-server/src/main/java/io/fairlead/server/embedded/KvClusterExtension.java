@@ -1,6 +1,8 @@
 package io.fairlead.server.embedded;
 
+import java.net.URI;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -19,6 +21,7 @@ final class KvClusterExtension implements BeforeAllCallback, AfterEachCallback, 
     private record Started(EmbeddedKv cluster) implements AutoCloseable, Store.CloseableResource {
         @Override
         public void close() {
+            System.clearProperty(KvCluster.ENDPOINTS_PROPERTY);
             cluster.close();
         }
     }
@@ -34,6 +37,9 @@ final class KvClusterExtension implements BeforeAllCallback, AfterEachCallback, 
                                 .members(wanted.members())
                                 .options(wanted.options())
                                 .start()));
+        System.setProperty(
+                KvCluster.ENDPOINTS_PROPERTY,
+                cluster(context).endpoints().stream().map(URI::toString).collect(Collectors.joining(",")));
     }
 
     @Override
