@@ -27,6 +27,7 @@
     <module>kv-server/dist</module>
     <module>kv-server/embedded</module>
     <module>kv-server/spring-boot-starter</module>
+    <module>kv-server/client</module>
     <module>jmh-benchmarks</module>
     <module>chaos-tests</module>
     <module>docs/examples</module>
@@ -104,6 +105,7 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.grack</groupId><artifactId>nanojson</artifactId><version>1.10</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>com.github.albfernandez</groupId><artifactId>juniversalchardet</artifactId><version>${juniversalchardet.version}</version></dependency>
       <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>${java-diff-utils.version}</version></dependency>

@@ -50,6 +50,8 @@
       <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-spring-cloud-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -1,0 +1,288 @@
+package io.fairlead.client;
+
+import com.grack.nanojson.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Registers instances, discovers services and reads configuration. Create one for each application.
+ *
+ * <pre>{@code
+ * FairleadClient client = FairleadClient.builder("orders").endpoints("n1:2379,n2:2379,n3:2379").build();
+ * client.instance("orders", 8080).register();
+ * LoadBalancer billing = client.loadBalancer("billing").build();
+ * client.watchDocument("orders.yml", document -> reconfigure(document));
+ * }</pre>
+ *
+ * <p>The first lookup of a service or document waits for the cluster. From then on the client follows it, and lookups
+ * are served from memory: they neither block nor fail when the cluster is down. A first lookup during an outage is
+ * served from the disk cache, or throws a {@link FairleadException}.
+ */
+public final class FairleadClient implements AutoCloseable {
+    private final String namespace;
+    private final String group;
+    private final String zone;
+    private final ClientMetrics metrics;
+    private final Members members;
+    private final View view;
+    private final Secrets secrets;
+    private final Optional<DiskCache> cache;
+    private final Listeners listeners;
+    private final Registrations registrations;
+    private final Subscription subscription;
+    private volatile List<String> lastServiceNames = List.of();
+
+    FairleadClient(ClientBuilder settings) {
+        namespace = settings.namespace;
+        group = settings.group;
+        zone = settings.zone;
+        metrics = settings.metrics;
+        List<String> urls = settings.urls();
+        Optional<PrivateFile> file = settings.cacheFile();
+        CacheContent cached = file.map(DiskCache::load).orElse(CacheContent.EMPTY);
+        members = new Members(urls, new Http(settings.tls), settings.authorization, metrics);
+        view = new View(settings.timeout, cached.snapshot(), cached.usedMillis().keySet(), cached.savedAt());
+        secrets = new Secrets(members, cached.secrets());
+        cache = file.map(one -> new DiskCache(one, cached, view, secrets));
+        listeners = new Listeners(view::snapshot);
+        registrations = new Registrations(members, urls, settings.deregistersOnExit);
+        subscription = new Subscription(members, view, settings.identity(), this::onCommit, registrations::refresh);
+    }
+
+    /**
+     * {@return a builder}
+     *
+     * @param application the name of this application, which keeps its disk cache apart from others
+     */
+    public static ClientBuilder builder(String application) {
+        return new ClientBuilder(application);
+    }
+
+    private void onCommit() {
+        listeners.onChange();
+        save();
+        metrics.onUpdate();
+    }
+
+    private void save() {
+        cache.ifPresent(DiskCache::onChange);
+    }
+
+    /**
+     * {@return a full name in this client's namespace and group}
+     *
+     * @param name the name of a service or document
+     */
+    public Name name(String name) {
+        return new Name(namespace, group, name);
+    }
+
+    /**
+     * {@return the description of an instance, to complete and then {@linkplain InstanceSpec#register register}}
+     *
+     * @param service a service in this client's namespace and group
+     * @param port the port that callers use
+     */
+    public InstanceSpec instance(String service, int port) {
+        return new InstanceSpec(registrations, name(service), port, zone);
+    }
+
+    /**
+     * {@return the available instances of a service, ordered by ID; empty if it has none}
+     *
+     * @param service a service in this client's namespace and group
+     */
+    public List<Instance> instances(String service) {
+        return instances(name(service));
+    }
+
+    /**
+     * {@return the available instances of a service, ordered by ID; empty if it has none}
+     *
+     * @param service a service in any namespace and group
+     */
+    public List<Instance> instances(Name service) {
+        return follow(Key.service(service)).instances(service);
+    }
+
+    /**
+     * {@return a builder of a load balancer}
+     *
+     * @param service a service in this client's namespace and group
+     */
+    public LoadBalancer.Builder loadBalancer(String service) {
+        return loadBalancer(name(service));
+    }
+
+    /**
+     * {@return a builder of a load balancer}
+     *
+     * @param service a service in any namespace and group
+     */
+    public LoadBalancer.Builder loadBalancer(Name service) {
+        return new LoadBalancer.Builder(service, () -> instances(service), metrics, zone);
+    }
+
+    /**
+     * {@return the names of the services in this client's namespace and group, in order} This sends a request. If it
+     * fails, the result has the services that the client has seen.
+     *
+     * @throws FairleadException if the request fails and the client has seen none
+     */
+    public List<String> serviceNames() {
+        String path = "/registry/v1/services?namespace=" + Members.encode(namespace);
+        try {
+            lastServiceNames = members.call(Members.Request.json("list", "GET", path, ""), (response, member) -> {
+                List<String> names = new ArrayList<>();
+                JsonObject list =
+                        Json.parse(response.expect(200, "application/json").text());
+                for (JsonObject service : Json.objects(list, "services")) {
+                    if (group.equals(service.getString("group"))) {
+                        names.add(Json.string(service, "service"));
+                    }
+                }
+                return List.copyOf(names);
+            });
+            return lastServiceNames;
+        } catch (FairleadException e) {
+            List<String> seen = !lastServiceNames.isEmpty()
+                    ? lastServiceNames
+                    : view.snapshot().services.keySet().stream()
+                            .map(Key::name)
+                            .filter(service -> service.equals(name(service.name())))
+                            .map(Name::name)
+                            .sorted()
+                            .toList();
+            if (seen.isEmpty()) {
+                throw e.withContext("cannot list the services");
+            }
+            return seen;
+        }
+    }
+
+    /**
+     * {@return a document}
+     *
+     * @param name a document in this client's namespace and group
+     * @throws FairleadException if it is not published
+     */
+    public Document document(String name) {
+        return document(name(name));
+    }
+
+    /**
+     * {@return a document}
+     *
+     * @param name a document in any namespace and group
+     * @throws FairleadException if it is not published
+     */
+    public Document document(Name name) {
+        return follow(Key.document(name)).document(name);
+    }
+
+    /**
+     * {@return a document; empty if it is not published}
+     *
+     * @param name a document in this client's namespace and group
+     */
+    public Optional<Document> findDocument(String name) {
+        return follow(Key.document(name(name))).findDocument(name(name));
+    }
+
+    /**
+     * Has the cluster decrypt a value of a document. The result is remembered, also in the disk cache.
+     *
+     * @param cipherText what follows {@code {cipher}}
+     * @return the clear text; empty if the cluster has no key
+     * @throws FairleadException if no key fits, or the value is not in a document that the user may read
+     */
+    public Optional<String> decrypt(String cipherText) {
+        return secrets.decrypt(cipherText, this::save);
+    }
+
+    /**
+     * Follows several services and documents, up to 1,000 for each client.
+     *
+     * @param services the services
+     * @param documents the documents, which need not be published
+     * @return a snapshot that has them all, as do all later ones
+     */
+    public Snapshot follow(Collection<Name> services, Collection<Name> documents) {
+        return view.follow(
+                Stream.concat(
+                                services.stream().map(Key::service),
+                                documents.stream().map(Key::document))
+                        .toList(),
+                subscription::update);
+    }
+
+    private Snapshot follow(Key key) {
+        return view.follow(List.of(key), subscription::update);
+    }
+
+    /** {@return everything that this client follows, at one revision} This never blocks. */
+    public Snapshot snapshot() {
+        return view.snapshot();
+    }
+
+    /** {@return whether the view is current, and if not, since when and why} */
+    public ClientStatus status() {
+        return view.status();
+    }
+
+    /**
+     * Calls a listener with the current snapshot, and again after changes. All listeners run on one thread. One that is
+     * slow skips intermediate states.
+     *
+     * @param listener receives the snapshots
+     * @return a handle that removes the listener
+     */
+    public Watch watch(Consumer<Snapshot> listener) {
+        return listeners.add(snapshot -> snapshot, listener);
+    }
+
+    /**
+     * Like {@link #watch}, for the available instances of one service.
+     *
+     * @param service a service in this client's namespace and group
+     * @param listener receives the instances
+     * @return a handle that removes the listener
+     */
+    public Watch watchService(String service, Consumer<List<Instance>> listener) {
+        List<Instance> unused = instances(service);
+        return listeners.add(snapshot -> snapshot.instances(name(service)), listener);
+    }
+
+    /**
+     * Like {@link #watch}, for one document.
+     *
+     * @param name a document in this client's namespace and group
+     * @param listener receives the document; empty if it is deleted later
+     * @return a handle that removes the listener
+     * @throws FairleadException if it is not published. To wait for it, use {@link #findDocument} and {@link #watch}.
+     */
+    public Watch watchDocument(String name, Consumer<Optional<Document>> listener) {
+        Document unused = document(name);
+        return listeners.add(snapshot -> snapshot.findDocument(name(name)), listener);
+    }
+
+    /**
+     * {@linkplain Registration#close Drains and deregisters} all instances, saves the cache and ends all threads. Later
+     * lookups get the last view.
+     */
+    @Override
+    public void close() {
+        Worker.withoutInterrupt(() -> {
+            registrations.close();
+            subscription.close();
+            view.close();
+            listeners.close();
+            cache.ifPresent(DiskCache::close);
+            members.close();
+        });
+    }
+}
