@@ -28,6 +28,7 @@
     <module>kv-server/embedded</module>
     <module>kv-server/spring-boot-starter</module>
     <module>kv-server/client</module>
+    <module>kv-server/spring-cloud-starter</module>
     <module>jmh-benchmarks</module>
     <module>chaos-tests</module>
     <module>docs/examples</module>

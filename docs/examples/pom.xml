@@ -24,6 +24,10 @@
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-core</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-transport-netty</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-spring-boot-starter</artifactId></dependency>
+    <dependency>
+      <groupId>io.fairlead</groupId><artifactId>fairlead-spring-cloud-starter</artifactId>
+      <exclusions><exclusion><groupId>org.springframework.cloud</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>chaos-tests</artifactId></dependency>
   </dependencies>
 
@@ -63,6 +67,16 @@
               <pomIncludes><pomInclude>*/pom.xml</pomInclude></pomIncludes>
               <pomExcludes><pomExclude>target/pom.xml</pomExclude><pomExclude>simulation/pom.xml</pomExclude></pomExcludes>
             </configuration>
+            <executions>
+              <execution>
+                <id>spring-cloud-starter</id>                   <!-- its tests need the installed artifacts too -->
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <projectsDirectory>${maven.multiModuleProjectDirectory}/kv-server/spring-cloud-starter/src/it</projectsDirectory>
+                  <cloneProjectsTo>${project.build.directory}/spring-cloud-starter</cloneProjectsTo>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
