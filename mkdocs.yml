@@ -56,10 +56,14 @@ nav:
   - Start:
       - Overview, status and limitations: start/overview.md
       - Quick start: start/quick-start.md
+      - Your first service: start/first-service.md
       - Installation: start/installation.md
       - Concepts and glossary: start/concepts.md
       - Comparison with alternatives: start/comparison.md
       - FAQ: start/faq.md
+  - Java clients:
+      - Spring Cloud starter: clients/spring-cloud.md
+      - Java client: clients/java.md
   - Service discovery:
       - Register and deregister: discovery/registration.md
       - Lookup and load balancing: discovery/lookup.md
@@ -75,7 +79,7 @@ nav:
       - Canary (gray) releases: config/canary-releases.md
       - Environments: config/environments.md
       - Watch changes: config/watching.md
-      - Spring Boot: config/spring-boot.md
+      - Spring Cloud Config: config/spring-boot.md
       - Secrets: config/secrets.md
       - Reads without a quorum: config/without-a-quorum.md
       - Resilience rules: config/resilience-rules.md

@@ -6,7 +6,7 @@
   <groupId>com.example</groupId>
   <artifactId>resilience</artifactId>
   <version>1</version>
-  <description>Limits, circuit breakers and retries that follow a document of the config centre, with two libraries.</description>
+  <description>Limits, circuit breakers and retries that follow a document of the config center, with two libraries.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -16,6 +16,7 @@
   <dependencies>
     <!-- Before those that bring an older API of it. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-client</artifactId><version>0.1.0-SNAPSHOT</version></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.22.4</version></dependency>
     <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-all</artifactId><version>2.4.0</version></dependency>
     <dependency><groupId>com.alibaba.csp</groupId><artifactId>sentinel-core</artifactId><version>1.8.10</version></dependency>

@@ -67,7 +67,7 @@ class ManualPagesTest {
             "docs/deployment/docker.md",
             // It needs a Kubernetes cluster; .ci/packages checks the chart.
             "docs/deployment/kubernetes.md",
-            // Its services need three languages and run until they are upgraded.
+            // Its services need two languages and run until they are upgraded.
             "docs/examples/graceful-upgrade/README.md");
 
     private static List<Path> pages() throws IOException {

@@ -45,9 +45,9 @@ public final class WithResilience4j {
         return guarded;
     }
 
-    /** Makes 100 calls whenever the rules change, and says how many were let through. Argument: the document's URL. */
+    /** Makes 100 calls whenever the rules change, and says how many were let through. Argument: the members' URLs. */
     public static void main(String... args) throws InterruptedException {
-        new Follower(args[0]).follow(json -> Rules.read(json).forEach((name, rules) -> {
+        Follower.follow(args[0], json -> Rules.read(json).forEach((name, rules) -> {
             Supplier<String> call = guarded(name, rules, () -> "paid");
             long done = IntStream.range(0, 100).filter(i -> isDone(call)).count();
             System.out.println(name + ": " + done + " of 100 calls were let through");

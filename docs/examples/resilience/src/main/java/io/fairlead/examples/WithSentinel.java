@@ -55,9 +55,9 @@ public final class WithSentinel {
         }
     }
 
-    /** Makes 100 calls whenever the rules change, and says how many were let through. Argument: the document's URL. */
+    /** Makes 100 calls whenever the rules change, and says how many were let through. Argument: the members' URLs. */
     public static void main(String... args) throws InterruptedException {
-        new Follower(args[0]).follow(json -> {
+        Follower.follow(args[0], json -> {
             Map<String, Rules> rules = Rules.read(json);
             load(rules);
             for (String name : rules.keySet()) {

@@ -1,0 +1,4 @@
+spring.cloud.gateway.server.webflux.routes:
+  - id: orders
+    uri: lb://orders
+    predicates: ["Path=/orders/**"]
