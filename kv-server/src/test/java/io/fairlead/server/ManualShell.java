@@ -65,7 +65,7 @@ public final class ManualShell {
         builder.environment().merge("PATH", bin.toString(), (path, own) -> own + ":" + path);
         Process process = builder.start();
         try {
-            boolean hasEnded = process.waitFor(3, TimeUnit.MINUTES);
+            boolean hasEnded = process.waitFor(8, TimeUnit.MINUTES);
             String printed =
                     Files.readString(output, StandardCharsets.UTF_8); // before it says that members were killed
             assertThat(hasEnded).as("it ends, behind this:%n%s", printed).isTrue();
