@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -147,7 +148,9 @@ public final class ClientBuilder {
             try {
                 return bearer(value.get());
             } catch (RuntimeException e) {
-                throw new FairleadException(FairleadException.Reason.UNAUTHENTICATED, "cannot get the token: " + e);
+                throw new FairleadException(
+                        FairleadException.Reason.UNAUTHENTICATED,
+                        "cannot get the token: " + Objects.requireNonNullElse(e.getMessage(), e));
             }
         };
         return this;

@@ -153,6 +153,7 @@ public final class Registration implements AutoCloseable {
         try {
             if (isRegistered) {
                 boolean unused = members.call(request("deregister", "DELETE", "", ""), Registration::wasKnown);
+                LOG.info("deregistered {}", this);
             }
         } catch (FairleadException e) {
             LOG.warn("cannot deregister {}, which will expire: {}", this, e.getMessage());
@@ -202,6 +203,7 @@ public final class Registration implements AutoCloseable {
                 && members.call(request("heartbeat", "POST", "/heartbeat", ""), Registration::wasKnown)) {
             return;
         }
+        boolean isStatusChange = !sentStatus.isEmpty() && !sentStatus.equals(status);
         sentStatus = "";
         fields.put("status", status);
         String unused = members.call(
@@ -209,7 +211,7 @@ public final class Registration implements AutoCloseable {
                 (response, member) -> Json.string(
                         Json.parse(response.expect(200, "application/json").text()), "effectiveStatus"));
         sentStatus = status;
-        LOG.info("registered {} with the status {}", this, status);
+        LOG.info(isStatusChange ? "changed {} to the status {}" : "registered {} with the status {}", this, status);
     }
 
     private static boolean wasKnown(Response response, String member) throws IOException {

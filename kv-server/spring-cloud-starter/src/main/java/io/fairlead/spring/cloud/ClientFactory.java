@@ -5,6 +5,7 @@ import io.fairlead.client.FairleadClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -72,7 +73,10 @@ final class ClientFactory {
         try {
             return Files.readString(Path.of(file));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new UncheckedIOException(
+                    "cannot read the token file " + file
+                            + (e instanceof NoSuchFileException ? ": no such file" : ": " + e),
+                    e);
         }
     }
 

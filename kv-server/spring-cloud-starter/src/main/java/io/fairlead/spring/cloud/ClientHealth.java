@@ -12,16 +12,23 @@ import org.springframework.beans.factory.ObjectProvider;
  * out of the overall one, so an outage of the cluster does not get the application restarted.
  */
 record ClientHealth(String status, Map<String, Object> details) {
-    static ClientHealth of(FairleadClient client, ObjectProvider<FairleadServiceRegistry> registry) {
+    static ClientHealth of(
+            FairleadClient client,
+            ObjectProvider<FairleadServiceRegistry> registry,
+            ObjectProvider<ConfigRefresher> refresher) {
         ClientStatus view = client.status();
         Optional<String> unregistered =
                 registry.stream().flatMap(own -> own.problem().stream()).findFirst();
+        Optional<String> rejected =
+                refresher.stream().flatMap(own -> own.problem().stream()).findFirst();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("revision", client.snapshot().revision());
         ClientFactory.given(view.member()).ifPresent(member -> details.put("member", member));
         view.staleSince().ifPresent(since -> details.put("staleSince", since.toString()));
         ClientFactory.given(view.problem()).ifPresent(problem -> details.put("problem", problem));
         unregistered.ifPresent(problem -> details.put("registration", problem));
-        return new ClientHealth(view.isStale() || unregistered.isPresent() ? "STALE" : "UP", details);
+        rejected.ifPresent(problem -> details.put("configuration", problem));
+        return new ClientHealth(
+                view.isStale() || unregistered.isPresent() || rejected.isPresent() ? "STALE" : "UP", details);
     }
 }

@@ -7,12 +7,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import org.springframework.beans.factory.ObjectProvider;
 
 /** Publishes the client's metrics to Micrometer, from the time when the registry exists. */
 final class ClientMeters implements ClientMetrics {
     private final CompositeMeterRegistry registry = new CompositeMeterRegistry();
 
-    void bindTo(MeterRegistry meters, FairleadClient client) {
+    void bindTo(MeterRegistry meters, FairleadClient client, ObjectProvider<ConfigRefresher> refresher) {
         registry.add(meters);
         Gauge.builder(
                         "fairlead.client.stale",
@@ -24,6 +25,13 @@ final class ClientMeters implements ClientMetrics {
                                 .orElse(0.0))
                 .description("Time for which the client's view has been stale; 0 if it is current")
                 .baseUnit("seconds")
+                .register(meters);
+        Gauge.builder(
+                        "fairlead.client.rejected.configuration",
+                        () -> refresher.stream()
+                                .flatMap(own -> own.problem().stream())
+                                .count())
+                .description("1 while the published configuration cannot be applied, otherwise 0")
                 .register(meters);
     }
 

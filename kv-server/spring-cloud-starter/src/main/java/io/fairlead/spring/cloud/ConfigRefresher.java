@@ -8,11 +8,13 @@ import io.fairlead.client.Watch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -37,6 +39,10 @@ final class ConfigRefresher {
     private volatile @Nullable Watch watch;
     /** The documents with which the last refresh failed. It is not repeated for each change of an instance. */
     private Map<Name, String> failed = Map.of();
+    /** A snapshot with the documents that are in effect; null if they changed while the application was starting. */
+    private @Nullable Snapshot applied;
+
+    private volatile String problem = "";
 
     ConfigRefresher(
             ConfigurableApplicationContext context, FairleadClient client, ObjectProvider<ContextRefresher> refresher) {
@@ -82,19 +88,59 @@ final class ConfigRefresher {
         }
         Map<Name, String> current = new HashMap<>();
         imported.keySet().forEach(name -> current.put(name, ImportedVersions.versionOf(name, snapshot)));
-        if (current.equals(imported) || current.equals(failed)) {
-            return;
+        if (current.equals(imported)) {
+            applied = snapshot;
+            failed = Map.of();
+            problem = "";
+        } else if (!current.equals(failed)) {
+            apply(snapshot, imported, current);
         }
-        failed = Map.of();
+    }
+
+    private void apply(Snapshot snapshot, Map<Name, String> before, Map<Name, String> current) {
         try {
-            Set<String> keys = new Refresh(client, snapshot, imported.keySet()).run(refresher.getObject()::refresh);
+            Set<String> keys = refresh(snapshot, before.keySet());
+            applied = snapshot;
+            failed = Map.of();
+            problem = "";
             LOG.info("refreshed the configuration: revision={} changed={}", snapshot.revision(), keys);
         } catch (RuntimeException e) {
             boolean isOutage =
                     e instanceof FairleadException known && known.reason() == FairleadException.Reason.UNAVAILABLE;
             failed = isOutage ? Map.of() : current;
-            LOG.error("cannot apply the configuration of revision {}: {}", snapshot.revision(), e.getMessage(), e);
+            // A document that cannot be parsed changes nothing, but a value that a bean rejects is already in effect.
+            Snapshot previous = applied;
+            if (previous != null && !imported().equals(before)) {
+                restore(previous, before.keySet());
+            }
+            problem = "cannot apply the configuration of revision " + snapshot.revision();
+            LOG.error("{}: {}", problem, e.getMessage(), e);
         }
+    }
+
+    private void restore(Snapshot previous, Set<Name> documents) {
+        try {
+            Set<String> unused = refresh(previous, documents);
+        } catch (RuntimeException e) {
+            LOG.error("cannot restore the configuration of revision {}", previous.revision(), e);
+        }
+    }
+
+    /** Creates the refresh-scoped beans at once, as at startup, so that they fail here instead of in each request. */
+    private Set<String> refresh(Snapshot snapshot, Set<Name> documents) {
+        Set<String> keys = new Refresh(client, snapshot, documents).run(refresher.getObject()::refresh);
+        for (String name : context.getBeanDefinitionNames()) {
+            BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
+            if ("refresh".equals(definition.getScope()) && !definition.isLazyInit()) {
+                Object unused = context.getBean(name);
+            }
+        }
+        return keys;
+    }
+
+    /** Why the published configuration is not in effect; empty if it is. The cause is only logged: it can quote a secret. */
+    Optional<String> problem() {
+        return ClientFactory.given(problem);
     }
 
     /**

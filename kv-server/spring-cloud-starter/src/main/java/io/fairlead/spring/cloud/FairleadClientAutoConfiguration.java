@@ -49,8 +49,9 @@ public class FairleadClientAutoConfiguration {
         }
 
         @Bean
-        MeterBinder fairleadClientMeterBinder(ObjectProvider<ClientMeters> meters, FairleadClient client) {
-            return registry -> meters.ifAvailable(own -> own.bindTo(registry, client));
+        MeterBinder fairleadClientMeterBinder(
+                ObjectProvider<ClientMeters> meters, FairleadClient client, ObjectProvider<ConfigRefresher> refresher) {
+            return registry -> meters.ifAvailable(own -> own.bindTo(registry, client, refresher));
         }
     }
 
@@ -61,9 +62,11 @@ public class FairleadClientAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "fairleadClientHealthIndicator")
         org.springframework.boot.actuate.health.HealthIndicator fairleadClientHealthIndicator(
-                FairleadClient client, ObjectProvider<FairleadServiceRegistry> registry) {
+                FairleadClient client,
+                ObjectProvider<FairleadServiceRegistry> registry,
+                ObjectProvider<ConfigRefresher> refresher) {
             return () -> {
-                ClientHealth health = ClientHealth.of(client, registry);
+                ClientHealth health = ClientHealth.of(client, registry, refresher);
                 return org.springframework.boot.actuate.health.Health.status(health.status())
                         .withDetails(health.details())
                         .build();
@@ -78,9 +81,11 @@ public class FairleadClientAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "fairleadClientHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator fairleadClientHealthIndicator(
-                FairleadClient client, ObjectProvider<FairleadServiceRegistry> registry) {
+                FairleadClient client,
+                ObjectProvider<FairleadServiceRegistry> registry,
+                ObjectProvider<ConfigRefresher> refresher) {
             return () -> {
-                ClientHealth health = ClientHealth.of(client, registry);
+                ClientHealth health = ClientHealth.of(client, registry, refresher);
                 return org.springframework.boot.health.contributor.Health.status(health.status())
                         .withDetails(health.details())
                         .build();

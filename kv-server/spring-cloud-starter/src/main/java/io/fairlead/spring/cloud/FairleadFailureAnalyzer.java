@@ -10,8 +10,10 @@ final class FairleadFailureAnalyzer extends AbstractFailureAnalyzer<FairleadExce
     protected FailureAnalysis analyze(Throwable rootFailure, FairleadException cause) {
         String action = switch (cause.reason()) {
             case UNAVAILABLE -> "Check spring.cloud.fairlead.endpoints, and that the cluster is running.";
-            case UNAUTHENTICATED -> "Check spring.cloud.fairlead.token, or .username and .password.";
-            case PERMISSION_DENIED -> "Grant the permission with 'kvctl role grant', or use another token.";
+            case UNAUTHENTICATED -> "Check spring.cloud.fairlead.token, .token-file, or .username and .password.";
+            case PERMISSION_DENIED ->
+                "Registration needs write access to the service; an import needs read access to the document."
+                        + " Grant it with 'kvctl role grant', or use another token.";
             case NOT_FOUND ->
                 "Check the name in spring.config.import, and spring.cloud.fairlead.namespace and .group. To start"
                         + " without the document, put 'optional:' before its location.";

@@ -73,6 +73,11 @@ public final class FairleadRegistration implements Registration {
 
     @Override
     public Map<String, String> getMetadata() {
+        // Tools such as Spring Boot Admin find Actuator by this entry.
+        String management = environment.getProperty("local.management.port");
+        if (management != null && !management.equals(environment.getProperty("local.server.port"))) {
+            metadata.putIfAbsent("management.port", management);
+        }
         return metadata;
     }
 }

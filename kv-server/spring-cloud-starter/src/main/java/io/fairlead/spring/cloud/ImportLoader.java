@@ -75,7 +75,7 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
             }
         });
         if (imported.isEmpty()) {
-            log.warn("the import " + location + " found none of its documents, such as "
+            log.info("the import " + location + " found none of its documents, such as "
                     + ownNames(location).get(0));
         } else {
             log.info("imported " + String.join(", ", imported));

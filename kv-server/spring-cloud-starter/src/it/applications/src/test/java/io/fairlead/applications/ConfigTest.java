@@ -1,5 +1,7 @@
 package io.fairlead.applications;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import io.micrometer.core.instrument.Gauge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,11 +48,16 @@ class ConfigTest extends ApplicationTest {
         public void setGreeting(String greeting) {
             this.greeting = greeting;
         }
+
+        public void setLimit(int limit) {}
     }
 
     public static class Greeter {
         @Value("${shop.greeting:none}")
         private String greeting;
+
+        @Value("${price:0}")
+        private int price;
 
         public String greet() {
             return greeting;
@@ -109,6 +116,30 @@ class ConfigTest extends ApplicationTest {
         request("DELETE", "/config/v1/documents/orders.yml", "");
         eventually(() -> assertThat(greeting.get()).isEqualTo("shared"));
         assertThat(application.getBean(Shop.class).greeting).isEqualTo("shared");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop.limit: many", "price: twelve"})
+    void a_value_that_a_bean_rejects_leaves_the_previous_configuration_in_effect(String line, CapturedOutput output) {
+        publish("orders.yml", "shop.greeting: first");
+        ConfigurableApplicationContext application = start(
+                Application.class, IMPORT, "spring.main.web-application-type=servlet", "management.endpoint.health.show-details=always");
+        publish("orders.yml", "shop.greeting: second");
+        eventually(() -> assertThat(greetingOf(application).get()).isEqualTo("second"));
+        Gauge rejected = application.getBean(MeterRegistry.class).get("fairlead.client.rejected.configuration").gauge();
+
+        publish("orders.yml", "shop.greeting: third\n" + line);
+
+        eventually(() -> assertThat(rejected.value()).isOne());
+        assertThat(greetingOf(application).get()).isEqualTo("second");
+        assertThat(application.getBean(Shop.class).greeting).isEqualTo("second");
+        HttpResponse<String> health = send(to(application, "/actuator/health"));
+        assertThat(health.statusCode()).as(health.body()).isEqualTo(200);
+        assertThat(health.body()).contains("\"STALE\"", "cannot apply the configuration");
+
+        publish("orders.yml", "shop.greeting: fourth");
+        eventually(() -> assertThat(rejected.value()).isZero());
+        assertThat(greetingOf(application).get()).isEqualTo("fourth");
     }
 
     @Test
