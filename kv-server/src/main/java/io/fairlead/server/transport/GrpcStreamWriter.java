@@ -1,5 +1,6 @@
 package io.fairlead.server.transport;
 
+import java.util.concurrent.TimeUnit;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.server.rpc.Code;
@@ -35,6 +36,12 @@ import org.jspecify.annotations.Nullable;
 final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.FlowControlled {
     /** The size of the frames around one small message, once their headers are in the HPACK table. */
     static final int FRAME_OVERHEAD_BYTES = 32;
+
+    /**
+     * Go's client also reports INTERNAL for a reset in the middle of a message, if it reads that before its own timer
+     * has fired. This leaves it the time to report the deadline, and to reset the stream itself.
+     */
+    private static final long CANCEL_DELAY_MILLIS = 1_000;
 
     private static final int HEADERS_RESERVE_BYTES = 64;
     private static final int SHARED_PAYLOAD_BYTES = 4 << 10;
@@ -207,8 +214,8 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
         }
         Http2Error reset = item.status != null && messages.isWithinMessage() ? resetCode(item.status) : null;
         if (reset != null) {
-            connection.reset(stream, reset);
-            connection.flushSoon();
+            long delay = reset == Http2Error.CANCEL ? CANCEL_DELAY_MILLIS : 0;
+            var unused = connection.context().executor().schedule(() -> resetIfOpen(reset), delay, TimeUnit.MILLISECONDS);
             return;
         }
         chargeIfBacklogged(item);
@@ -227,6 +234,13 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
         if (item.status != null) {
             status = item.status;
             call.onClosed();
+        }
+    }
+
+    private void resetIfOpen(Http2Error code) {
+        if (isOpen()) {
+            connection.reset(stream, code);
+            connection.flushSoon();
         }
     }
 

@@ -116,16 +116,18 @@ class UnaryCallsTest {
     }
 
     @Test
-    void a_deadline_in_the_middle_of_a_message_cancels_the_stream() throws Exception {
+    void a_deadline_in_the_middle_of_a_message_cancels_the_stream_after_the_client_could() throws Exception {
         HttpClient client = frames.client();
         call(request(client, "Echo"), framed(put("loads the classes before the deadline runs")));
         HttpClientRequest request = request(client, "Unfinished").putHeader("grpc-timeout", "500m");
+        long start = System.nanoTime();
 
         assertThatThrownBy(() -> call(request, framed(put("key"))))
                 .cause()
                 .isInstanceOfSatisfying(
                         StreamResetException.class,
                         reset -> assertThat(reset.getCode()).isEqualTo(Http2Error.CANCEL.code()));
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1_400));
         await().until(unfinished.isClosed::get);
     }
 
