@@ -283,8 +283,7 @@ public final class TreeEdit {
         return node;
     }
 
-    @Nullable
-    Znode node(String path) {
+    @Nullable Znode node(String path) {
         Znode node = (Znode) read(TreePaths.NODES + path, Znode.parser());
         if (node != null) {
             return node;
