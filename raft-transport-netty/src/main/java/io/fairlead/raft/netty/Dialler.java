@@ -112,7 +112,10 @@ final class Dialler extends ChannelInboundHandlerAdapter {
         channel = connecting.channel();
         connecting.addListener((ChannelFuture done) -> {
             if (!done.isSuccess()) {
-                link.onEnded(this, String.valueOf(done.cause()));
+                // The native transport puts the system call and its error number before the reason.
+                link.onEnded(
+                        this,
+                        String.valueOf(done.cause()).replaceFirst(".*(Connection refused|No route to host).*", "$1"));
             }
         });
     }
