@@ -42,19 +42,23 @@ class TeamRoutesTest {
                             + "'vipAddress':'NAME','dataCenterInfo':{'name':'MyOwn'}}}");
 
     /** For the routes that reject parameters which they do not know. */
-    private static final Map<String, String> QUERIES = Map.of(
-            "GET /config/v1/export", "",
-            "POST /config/v1/import", "?apply",
-            "POST /config/v1/clone", "?document=NAME&toNamespace=copy",
-            "GET /config/v1/compare", "?toNamespace=copy",
-            "GET /config/v1/documents/{document}/compare", "?toNamespace=copy",
-            "GET /config/v1/search", "?text=NAME",
-            "PUT /config/v1/namespaces/{namespace}", "?description=x",
-            "DELETE /config/v1/namespaces/{namespace}", "?apply");
+    private static final Map<String, String> QUERIES = Map.ofEntries(
+            Map.entry("GET /config/v1/export", ""),
+            Map.entry("POST /config/v1/import", "?apply"),
+            Map.entry("POST /config/v1/clone", "?document=NAME&toNamespace=copy"),
+            Map.entry("GET /config/v1/compare", "?toNamespace=copy"),
+            Map.entry("GET /config/v1/documents/{document}/compare", "?toNamespace=copy"),
+            Map.entry("GET /config/v1/search", "?text=NAME"),
+            Map.entry("PUT /config/v1/namespaces/{namespace}", "?description=x"),
+            Map.entry("DELETE /config/v1/namespaces/{namespace}", "?apply"),
+            Map.entry("GET /config/v1/changes", "?from=1"),
+            Map.entry("POST /config/v1/documents/{document}/validate", ""),
+            Map.entry("GET /registry/v1/summary", ""),
+            Map.entry("GET /cluster/v1/new-member", "?peerURLs=http://127.0.0.1:1"));
 
     /** Routes for operators, which no grant of a team allows. */
     private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
-            + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|PUT .*/ns/.*/log"
+            + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
             + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
             + "|.*/v[13]/auth/(user|role|permission).*";
 

@@ -124,7 +124,7 @@ public record ClientEndpoints(
                 TrustedProxiesOption.read(AdapterContext.optionsOf(config)),
                 grpc,
                 routing.clientPortRouter(),
-                opsEndpoints,
+                opsEndpoints.forMetricsPort(),
                 routing.dedicatedPorts(adapterPorts));
 
         startup.addComponent(frontEnd::close);

@@ -114,7 +114,7 @@ public record ConsensusLayer(
                 PeerHttpHandler.MEMBER_ID,
                 query -> CompletableFuture.completedFuture(Long.toUnsignedString(group.memberId())));
         MemberMetrics.register(registry, group, transport::peerStats);
-        group.addListener(new LeaderLossLogger(group, config.electionTimeout()));
+        group.addListener(new LeaderLossLogger(group, members, config.electionTimeout()));
         group.addListener(
                 new PeerAddressUpdater(group, config.self().address(), machine.store()::featureLevel, tls.peers()));
         identity.peers().forEach(node::addPeer);

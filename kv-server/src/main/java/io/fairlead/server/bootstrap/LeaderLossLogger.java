@@ -1,8 +1,10 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.kv.proto.Member;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftStatus;
+import io.fairlead.server.members.Members;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Logs a warning, with the cause and the effect on clients, when this member has had no leader for longer than an
- * election takes. Also logs when the cluster has a leader again.
+ * election takes. Also logs each change of the leader in one line.
  *
  * <p><b>Threads:</b> any.
  */
@@ -26,14 +29,22 @@ final class LeaderLossLogger implements RaftListener {
     private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(1);
 
     private final RaftGroup<?> group;
+    private final Members members;
+    private final Duration electionTimeout;
     private final Duration warnAfter;
     private long leaderlessSinceNanos;
-    private boolean hadLeader;
+    /** The last leader that this member knew; 0 before the first. */
+    private long lastLeader;
+    /** When this member last heard from that leader, as far as it knows. */
+    private long lastContactNanos;
+
     private boolean isLeaderless;
     private boolean hasWarned;
 
     /** @param electionTimeout the shortest one */
-    LeaderLossLogger(RaftGroup<?> group, Duration electionTimeout) {
+    LeaderLossLogger(RaftGroup<?> group, Members members, Duration electionTimeout) {
+        this.members = members;
+        this.electionTimeout = electionTimeout;
         this.group = group;
         this.warnAfter = electionTimeout.multipliedBy(6);
     }
@@ -43,16 +54,39 @@ final class LeaderLossLogger implements RaftListener {
         if (leader == 0 && !isLeaderless) {
             isLeaderless = true;
             leaderlessSinceNanos = System.nanoTime();
-            scheduleCheck(hadLeader ? warnAfter : warnAfter.plus(STARTUP_GRACE), leaderlessSinceNanos);
+            lastContactNanos = leaderlessSinceNanos
+                    - Math.min(group.sinceLeaderContact().toMillis(), warnAfter.toMillis()) * 1_000_000;
+            scheduleCheck(lastLeader != 0 ? warnAfter : warnAfter.plus(STARTUP_GRACE), leaderlessSinceNanos);
         } else if (leader != 0) {
-            if (hasWarned) {
+            if (lastLeader != 0 && leader != lastLeader) {
+                long gapMillis = isLeaderless ? (System.nanoTime() - lastContactNanos) / 1_000_000 : 0;
+                // A transfer takes no election timeout.
+                LOG.atLevel(gapMillis < electionTimeout.toMillis() ? Level.INFO : Level.WARN)
+                        .log(
+                                "leader changed: old={} new={} gap_ms={} term={}",
+                                nameOf(lastLeader),
+                                nameOf(leader),
+                                gapMillis,
+                                term);
+            } else if (hasWarned) {
                 LOG.info(
-                        "the cluster has a leader again: leader={} term={} after_ms={}", leader, term, elapsedMillis());
+                        "the cluster has a leader again: leader={} term={} after_ms={}",
+                        nameOf(leader),
+                        term,
+                        elapsedMillis());
             }
-            hadLeader = true;
+            lastLeader = leader;
             isLeaderless = false;
             hasWarned = false;
         }
+    }
+
+    private String nameOf(long id) {
+        return members.list().stream()
+                .filter(member -> member.getID() == id && !member.getName().isEmpty())
+                .map(Member::getName)
+                .findFirst()
+                .orElse(Long.toHexString(id));
     }
 
     private void scheduleCheck(Duration time, long since) {

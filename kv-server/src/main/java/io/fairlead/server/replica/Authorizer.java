@@ -33,6 +33,7 @@ final class Authorizer {
     /** The heap of a watcher with a range of its own, apart from the keys. */
     private static final int WATCHER_BYTES = 320;
 
+    final SubscriberCounts subscribers = new SubscriberCounts();
     private final KvStore store;
     private final Tokens tokens;
     private final RequestLimiter limiter;
@@ -288,10 +289,10 @@ final class Authorizer {
                 counted.leave().run();
                 return Place.none(account.exceeded().getMessage());
             }
-            return new Place("", () -> {
+            return new Place("", subscribers.add(range, () -> {
                 counted.leave().run();
                 account.release(bytes);
-            });
+            }));
         }
 
         @Override

@@ -828,15 +828,24 @@ public final class Replica implements AutoCloseable {
      */
     @Internal
     public Runnable countWatch(Caller caller, KeyRange range) {
-        if (caller == Caller.SERVER || limiter.hasNoLimits()) {
+        if (caller == Caller.SERVER) {
             return () -> {};
+        }
+        if (limiter.hasNoLimits()) {
+            return subscribers().add(range, () -> {});
         }
         WatchRights.Place place = limiter.reserveWatcher(authorizer.userName(caller), range);
         if (!place.refusal().isEmpty()) {
             auditRecorder.record(caller, RequestSummary.of(range), place.refusal());
             throw refusals.record(new ReplicaException(ReplicaException.Reason.LIMITED, true, place.refusal()));
         }
-        return place.leave();
+        return subscribers().add(range, place.leave());
+    }
+
+    /** {@return the numbers of clients that wait for changes} */
+    @Internal
+    public SubscriberCounts subscribers() {
+        return authorizer.subscribers;
     }
 
     /** Has every put and delete below a prefix checked that a client makes through the etcd API. */

@@ -1,6 +1,5 @@
 package io.fairlead.server.transport;
 
-import java.util.concurrent.TimeUnit;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.server.rpc.Code;
@@ -21,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -215,7 +215,8 @@ final class GrpcStreamWriter implements Responses, Http2RemoteFlowController.Flo
         Http2Error reset = item.status != null && messages.isWithinMessage() ? resetCode(item.status) : null;
         if (reset != null) {
             long delay = reset == Http2Error.CANCEL ? CANCEL_DELAY_MILLIS : 0;
-            var unused = connection.context().executor().schedule(() -> resetIfOpen(reset), delay, TimeUnit.MILLISECONDS);
+            var unused =
+                    connection.context().executor().schedule(() -> resetIfOpen(reset), delay, TimeUnit.MILLISECONDS);
             return;
         }
         chargeIfBacklogged(item);

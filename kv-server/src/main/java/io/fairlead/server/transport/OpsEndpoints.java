@@ -26,12 +26,26 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
     private final HealthEndpoints health;
 
     private final PrometheusRegistry metrics;
+    private final boolean isMetricsPort;
 
     /** Creates the endpoints for {@code replica} and {@code metrics}. */
     public OpsEndpoints(Replica replica, PrometheusRegistry metrics) {
+        this(replica, new HealthEndpoints(replica, new HealthMetrics(metrics)), metrics, false);
+    }
+
+    private OpsEndpoints(Replica replica, HealthEndpoints health, PrometheusRegistry metrics, boolean isMetricsPort) {
         this.replica = replica;
-        this.health = new HealthEndpoints(replica, new HealthMetrics(metrics));
+        this.health = health;
         this.metrics = metrics;
+        this.isMetricsPort = isMetricsPort;
+    }
+
+    /**
+     * The same endpoints for {@code --listen-metrics-urls}. When authentication is enabled, only these name the services:
+     * every team reaches the other ports.
+     */
+    public OpsEndpoints forMetricsPort() {
+        return new OpsEndpoints(replica, health, metrics, true);
     }
 
     /** As in etcd, a probe works if its base URL ends with a slash. */
@@ -85,7 +99,10 @@ public final class OpsEndpoints implements Handler<HttpServerRequest> {
     /** Scrapes on a worker thread: the output has thousands of lines, and the first scrape loads many classes. */
     private void handleMetrics(HttpServerRequest request) {
         Objects.requireNonNull(Vertx.currentContext())
-                .executeBlocking(() -> MetricsText.scrape(metrics), false)
+                .executeBlocking(
+                        () -> MetricsText.scrape(
+                                metrics, isMetricsPort || !replica.accounts().isEnabled()),
+                        false)
                 .onComplete(
                         text -> respond(request, 200, MetricsText.CONTENT_TYPE, text),
                         failure -> respond(request, 500, TEXT, "the metrics cannot be read: " + failure + "\n"));

@@ -5,6 +5,7 @@ import io.fairlead.cli.kvctl.command.AlarmCommands;
 import io.fairlead.cli.kvctl.command.AnonymousCommands;
 import io.fairlead.cli.kvctl.command.AuthCommands;
 import io.fairlead.cli.kvctl.command.BenchCommand;
+import io.fairlead.cli.kvctl.command.CanaryCommands;
 import io.fairlead.cli.kvctl.command.CheckCommands;
 import io.fairlead.cli.kvctl.command.CommandContext;
 import io.fairlead.cli.kvctl.command.CompactionCommand;
@@ -154,7 +155,8 @@ public final class Kvctl {
             case "user" -> new UserCommands(session);
             case "role" -> new RoleCommands(session);
             case "service" -> new ServiceCommands(session);
-            case "config" -> new ConfigCommands(session);
+            case "config" ->
+                new CommandLine(new ConfigCommands(session)).addSubcommand("canary", new CanaryCommands(session));
             case "namespace" -> new NamespaceCommands(session);
             case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);

@@ -37,6 +37,43 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void a_document_is_edited_released_as_a_canary_and_rolled_back(@TempDir Path directory) throws IOException {
+        try (TestMember member = new TestMember()) {
+            Path file = Files.writeString(directory.resolve("a.yml"), "pool: 10\n");
+            run(member, "config put " + file + " -n prod");
+            Map<String, String> editor =
+                    Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "EDITOR", "sed -i s/10/20/");
+
+            assertThat(CommandRun.kvctl(editor, "", "config", "edit", "a.yml", "-n", "prod", "--yes")
+                            .out())
+                    .contains("-pool: 10", "+pool: 20", "version 2");
+            assertThat(run(member, "config diff a.yml -n prod").out()).contains("-pool: 10\n+pool: 20");
+            assertThat(run(member, "config diff a.yml -n prod --file " + file).out())
+                    .contains("-pool: 20\n+pool: 10");
+
+            Files.writeString(file, "pool: 90\n");
+            String start = "config canary start a.yml -n prod --yes --file " + file;
+            assertThat(run(member, start).err()).contains("select the clients");
+            assertThat(run(member, start + " --label blue").out()).contains("canary release for label blue");
+            assertThat(run(member, "config get a.yml -n prod").out()).isEqualTo("pool: 20\n");
+            assertThat(run(member, "config get a.yml -n prod --canary").out()).isEqualTo("pool: 90\n");
+            assertThat(run(member, "config canary promote a.yml -n prod").err()).contains("--yes");
+            run(member, "config canary promote a.yml -n prod --yes");
+            assertThat(run(member, "config get a.yml -n prod").out()).isEqualTo("pool: 90\n");
+            assertThat(run(member, "config canary withdraw a.yml -n prod --yes").err())
+                    .contains("no canary release");
+
+            run(member, "config delete a.yml -n prod --yes");
+            run(member, "config rollback a.yml --to 1 -n prod --dry-run");
+            assertThat(run(member, "config get a.yml -n prod").exitCode()).isOne();
+            run(member, "config rollback a.yml --to 1 -n prod --yes");
+            assertThat(run(member, "config get a.yml -n prod").out()).isEqualTo("pool: 10\n");
+            assertThat(run(member, "config history a.yml -n prod").out())
+                    .contains("rolled back to version 1", "deleted", "canary for label blue");
+        }
+    }
+
+    @Test
     void an_environment_is_exported_imported_cloned_and_deleted(@TempDir Path directory) throws IOException {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());

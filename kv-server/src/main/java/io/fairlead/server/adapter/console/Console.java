@@ -57,7 +57,8 @@ public final class Console {
     public void addTo(WebRoutes routes) {
         WebRoutes open = routes.forEverybody();
         open.add("GET", "/", Console::redirectRoot);
-        open.add("GET", ROOT, request -> serveFile(request, INDEX));
+        // All addresses are relative, so that a proxy can add a path prefix. They need the slash at the end.
+        open.add("GET", ROOT, request -> request.path().endsWith("/") ? serveFile(request, INDEX) : redirect());
         open.add("GET", ROOT + "/{file}", request -> serveFile(request, request.parameter("file")));
         open.add("GET", ROOT + "/lib/{library}/{file}", request -> serveLibraryFile(request, ""));
         open.add("GET", ROOT + "/lib/{library}/{folder}/{file}", request -> serveLibraryFile(request, "folder"));
@@ -67,8 +68,12 @@ public final class Console {
     private static CompletionStage<WebResponse> redirectRoot(WebRequest request) {
         String accepted = request.headers().find("accept").orElse("");
         return accepted.contains("text/html")
-                ? WebResponse.empty(302).withHeader("location", ROOT + "/").toFuture()
+                ? redirect()
                 : WebResponse.text(404, "404 page not found\n").toFuture();
+    }
+
+    private static CompletionStage<WebResponse> redirect() {
+        return WebResponse.empty(302).withHeader("location", "." + ROOT + "/").toFuture();
     }
 
     private CompletionStage<WebResponse> serveLibraryFile(WebRequest request, String folder) {

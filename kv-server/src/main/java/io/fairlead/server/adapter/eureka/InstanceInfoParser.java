@@ -77,6 +77,9 @@ final class InstanceInfoParser {
         long ttlSeconds = number(lease, "durationInSecs", Integer.MAX_VALUE).orElse(0L);
         String zone = extras.getOrDefault(
                 EurekaMetadata.key(EurekaMetadata.AMAZON_METADATA_PREFIX + "availability-zone"), "");
+        if (extras.isEmpty()) {
+            putExtra(EurekaMetadata.DATA_CENTER, MY_OWN); // Any attribute shows that it has registered through Eureka.
+        }
         return new InstanceBuilder()
                 .service(name)
                 .id(id)

@@ -64,8 +64,8 @@ final class AccessRoutes {
     }
 
     void addTo(WebRoutes routes) {
-        routes.add("GET", ROOT + "/self", this::self)
-                .add("GET", ROOT + "/roles/{role}/grants", request -> explained(listGrants(request), ""))
+        routes.withStaleReads(Duration.ZERO).add("GET", ROOT + "/self", this::self);
+        routes.add("GET", ROOT + "/roles/{role}/grants", request -> explained(listGrants(request), ""))
                 .add("POST", ROOT + "/roles/{role}/grants", forRoot(this::grant))
                 .add("DELETE", ROOT + "/roles/{role}/grants", forRoot(this::revokeGrant))
                 .add("GET", ROOT + "/tokens", this::listTokens)
@@ -89,6 +89,7 @@ final class AccessRoutes {
                                 .put("anonymous", identity.rights().isAnonymous()))
                         .add("roles", identity::roles, TextNode::valueOf)
                         .add("readable", identity::readable, AccessRoutes::json)
+                        .add("writable", identity::writable, AccessRoutes::json)
                         .toResponse());
     }
 

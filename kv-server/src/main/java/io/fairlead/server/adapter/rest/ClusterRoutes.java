@@ -9,15 +9,20 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.Member;
+import io.fairlead.server.adapter.shared.ConfigRequest;
+import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.WorkerPools;
+import io.fairlead.server.members.NewMemberCheck;
 import io.fairlead.server.members.PeerFanOut;
 import io.fairlead.server.members.PeerHttpHandler;
+import io.fairlead.server.observability.diagnostics.ClusterDiagnostics;
 import io.fairlead.server.observability.diagnostics.MemberStats;
+import io.fairlead.server.observability.diagnostics.MemberStatus;
 import io.fairlead.server.observability.diagnostics.PeerDiagnosticsEndpoints;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -28,8 +33,10 @@ import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.registry.InstanceKey;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -71,7 +78,11 @@ public final class ClusterRoutes {
             ClientVersionTracker readers) {
         new PeerDiagnosticsEndpoints(replica, stats, readers).addTo(peerHandler);
         ClusterRoutes own = new ClusterRoutes(replica, fanOut);
-        routes.add("GET", ROOT + "/members", own::members)
+        // Stale reads let a user's password be checked without a quorum, when these routes are needed most.
+        routes.withStaleReads(Duration.ZERO)
+                .add("GET", ROOT + "/members", request -> own.members(request).thenApply(ClusterRoutes::jsonResponse))
+                .add("GET", ROOT + "/explain", own::explain);
+        routes.add("GET", ROOT + "/new-member", EnvironmentRoutes.accepting("peerURLs replaces", own::checkNewMember))
                 .add("GET", ROOT + "/hour", own::hour)
                 .add("GET", ROOT + "/slow-calls", own::slowCalls)
                 .add("GET", ROOT + "/times", own::times)
@@ -125,7 +136,7 @@ public final class ClusterRoutes {
         return result;
     }
 
-    private CompletionStage<WebResponse> members(WebRequest request) {
+    private CompletionStage<ObjectNode> members(WebRequest request) {
         return queryAllMembers(request, Need.USER, PeerDiagnosticsEndpoints.STATE)
                 .thenApply(responses -> {
                     long newest = responses.values().stream()
@@ -134,16 +145,68 @@ public final class ClusterRoutes {
                             .orElse(0);
                     // The peer port has no authentication, so its address is not shown to anonymous callers.
                     boolean isAnonymous = replica.rights(request.caller()).isAnonymous();
-                    return jsonResponse(perMember(responses, (member, one) -> {
-                        one.put("isLearner", member.getIsLearner());
-                        one.set("clientURLs", Json.MAPPER.valueToTree(member.getClientURLsList()));
-                        one.set(
-                                "peerURLs",
-                                Json.MAPPER.valueToTree(isAnonymous ? List.of() : member.getPeerURLsList()));
-                        if (one.path("answers").asBoolean()) {
-                            one.put("behind", newest - one.path("applied").asLong());
-                        }
-                    }));
+                    return perMember(responses, (member, one) -> {
+                                one.put("isSelf", member.getID() == replica.memberId());
+                                one.put("isLearner", member.getIsLearner());
+                                one.set("clientURLs", Json.MAPPER.valueToTree(member.getClientURLsList()));
+                                one.set(
+                                        "peerURLs",
+                                        Json.MAPPER.valueToTree(isAnonymous ? List.of() : member.getPeerURLsList()));
+                                if (one.path("answers").asBoolean()) {
+                                    one.put(
+                                            "behind",
+                                            newest - one.path("applied").asLong());
+                                }
+                            })
+                            .put("quotaBytes", replica.quotaBytes());
+                });
+    }
+
+    /** What {@code kvctl explain} reports, as this member sees it. */
+    private CompletionStage<WebResponse> explain(WebRequest request) {
+        // All three at once, because each waits for the timeout of a member that does not respond.
+        long lastMinute = System.currentTimeMillis() / 1000 - 60;
+        var hour = queryAllMembers(request, Need.USER, PeerDiagnosticsEndpoints.HOUR + "?after=" + lastMinute)
+                .thenApply(responses -> perMember(responses, (member, one) -> {}));
+        var slow = queryAllMembers(request, Need.USER, PeerDiagnosticsEndpoints.SLOW)
+                .thenApply(responses -> mergeLists("calls", responses, visibleTo(request, Rights::isRoot)));
+        return members(request)
+                .thenCompose(state -> hour.thenCombine(slow, (samples, calls) -> {
+                    List<MemberStatus> statuses = state.path("members")
+                            .valueStream()
+                            .map(one -> MemberStatus.of(one, replica.quotaBytes()))
+                            .toList();
+                    return ClusterDiagnostics.diagnose(statuses, state, samples, calls);
+                }))
+                .thenApply(findings ->
+                        jsonResponse(RegistryJson.object().set("findings", Json.MAPPER.valueToTree(findings))));
+    }
+
+    private CompletionStage<WebResponse> checkNewMember(WebRequest request) {
+        List<String> urls = new ConfigRequest(request).queryValues("peerURLs");
+        Optional<String> replaced = request.query().find("replaces");
+        return queryAllMembers(request, Need.ROOT, PeerDiagnosticsEndpoints.STATE)
+                .thenApply(responses -> {
+                    List<Member> all = fanOut.members();
+                    List<Member> staying = all.stream()
+                            .filter(member -> !replaced.equals(Optional.of(Long.toHexString(member.getID()))))
+                            .toList();
+                    if (replaced.isPresent() && staying.size() == all.size()) {
+                        throw new WebException(404, "the member to replace does not exist");
+                    }
+                    List<Member> voters = staying.stream()
+                            .filter(member -> !member.getIsLearner())
+                            .toList();
+                    long running = voters.stream()
+                            .map(member -> responses.getOrDefault(member.getID(), "{}"))
+                            .filter(state ->
+                                    !parse(state).path("leader").asText("0").equals("0"))
+                            .count();
+                    return NewMemberCheck.urlProblem(urls, staying)
+                            .map(problem -> WebErrors.of(400, problem))
+                            .or(() -> NewMemberCheck.quorumProblem(running, voters.size())
+                                    .map(problem -> WebErrors.of(409, problem)))
+                            .orElseGet(() -> WebResponse.empty(204));
                 });
     }
 

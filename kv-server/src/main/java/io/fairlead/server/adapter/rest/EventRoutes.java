@@ -63,6 +63,9 @@ final class EventRoutes {
     }
 
     private static KeyRange rangeOf(WebRequest request) {
+        if (request.query().isEnabled("allNamespaces")) {
+            return SummaryRoutes.namespacesOf(request);
+        }
         String namespace = RegistryRoutes.namespaceOf(request);
         Optional<String> group = request.query().find("group");
         return request.query()
@@ -95,16 +98,8 @@ final class EventRoutes {
                                     + " from=10m, or send 'Accept: text/event-stream' to stream new events"));
         }
         return pointInTime
-                .revision(request, "from")
-                .thenCompose(wanted -> registry.oldestRevision().thenCompose(oldest -> {
-                    // A client that names a revision must not miss events. A person who names a time wants what is left
-                    // of them.
-                    long from = PointInTimeParser.isRevision(
-                                    request.query().find("from").orElseThrow())
-                            ? wanted
-                            : Math.max(wanted, oldest);
-                    return isStream ? stream(request, range, from) : list(request, range, from, from > wanted);
-                }));
+                .keptRevision(request, "from")
+                .thenCompose(from -> isStream ? stream(request, range, from.revision()) : list(request, range, from));
     }
 
     private static long revisionAfter(String lastEventId) {
@@ -115,20 +110,17 @@ final class EventRoutes {
         }
     }
 
-    private CompletionStage<WebResponse> list(WebRequest request, KeyRange range, long from, boolean isTruncated) {
+    private CompletionStage<WebResponse> list(WebRequest request, KeyRange range, PointInTimeParser.Start start) {
+        long from = start.revision();
         int limit = (int) request.query().number("limit", 100, 1, RegistryLimits.HISTORY_EVENTS.max());
         CompletionStage<List<RegistryEvent>> found = namesService(request)
                 ? registry.events(request.caller(), range, from, limit)
                 : registry.listEvents(request.caller(), range, from, limit);
         return found.thenCompose(events -> {
-            ObjectNode response = RegistryJson.object();
-            if (isTruncated) {
-                response.put("compactedRevision", from);
-            }
             long bytes = events.stream()
                     .mapToLong(event -> event.instance().heapBytes())
                     .sum();
-            return new JsonLists(response)
+            return new JsonLists(start.describe())
                     .add("events", () -> events, RegistryJson::of)
                     .toResponse(memory, bytes);
         });

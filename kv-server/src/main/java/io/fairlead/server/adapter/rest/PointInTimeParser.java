@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.rest;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
@@ -81,7 +82,22 @@ final class PointInTimeParser {
         return registry.revisionAt(request.caller(), millis);
     }
 
-    static boolean isRevision(String pointInTime) {
+    /** Where a list of past changes starts. {@code isCut} if that is later than was asked for. */
+    record Start(long revision, boolean isCut) {
+        ObjectNode describe() {
+            return isCut ? RegistryJson.object().put("compactedRevision", revision) : RegistryJson.object();
+        }
+    }
+
+    /** A client that names a revision must not miss changes. A person who names a time wants what is left of them. */
+    CompletionStage<Start> keptRevision(WebRequest request, String parameter) {
+        return revision(request, parameter).thenCombine(registry.oldestRevision(), (wanted, oldest) -> {
+            long from = isRevision(request.query().find(parameter).orElseThrow()) ? wanted : Math.max(wanted, oldest);
+            return new Start(from, from > wanted);
+        });
+    }
+
+    private static boolean isRevision(String pointInTime) {
         return pointInTime.chars().allMatch(Character::isDigit);
     }
 

@@ -62,6 +62,7 @@ final class RegistryJson {
         json.remove("extras");
         json.path("checks").forEach(check -> ((ObjectNode) check).remove("timer"));
         json.put("effectiveStatus", instance.effectiveStatus().name());
+        json.put("protocol", instance.protocol());
         json.put("available", instance.isAvailable());
         json.put("revision", registered.revision());
         return json;

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The routes to register, discover and update instances: {@code /registry/v1/services/...}. */
@@ -68,8 +69,12 @@ public final class RegistryRoutes {
             "upMillis",
             "change",
             "effectiveStatus",
+            "protocol",
             "available",
             "revision");
+
+    /** A URL or HOST:PORT, from which callers could not build an address. An IPv6 address has two colons or more. */
+    private static final Pattern NOT_A_HOST = Pattern.compile("[/\\s]|^[^:]*:[^:]*$|]:");
 
     /** The TTL of an instance that specifies none. */
     private static final long DEFAULT_TTL_SECONDS = 30;
@@ -92,6 +97,7 @@ public final class RegistryRoutes {
     /** Adds the routes. */
     public void addTo(WebRoutes routes) {
         new EventRoutes(registry, pointInTime, memory).addTo(routes);
+        new SummaryRoutes(registry, memory).addTo(routes);
         routes.add("GET", SERVICES, this::list)
                 .add("GET", SERVICE, this::service)
                 .add("GET", SERVICE + "/resolve", this::resolve)
@@ -176,11 +182,7 @@ public final class RegistryRoutes {
                 .put("service", service.name())
                 .put("group", service.key().group())
                 .put("instances", service.instances().size())
-                .put(
-                        "available",
-                        service.instances().stream()
-                                .filter(one -> one.instance().isAvailable())
-                                .count());
+                .put("available", service.health().available());
     }
 
     /** A past snapshot serves one request, so it is neither cached nor kept for a slow client. */
@@ -262,6 +264,12 @@ public final class RegistryRoutes {
         json.remove("registeredMillis"); // It would mark the checks as probed already.
         Instance instance = validated(() -> CheckJson.withChecks(
                 InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8)), checks));
+        if (NOT_A_HOST.matcher(instance.host()).find()) {
+            throw new WebException(
+                    400,
+                    "the field 'host' must be an IP address or a host name without a scheme, port or path, not "
+                            + RegistryJson.excerpt(json.path("host")));
+        }
         return registry.register(request.caller(), instance)
                 .thenApply(registered -> RegistryJson.response(200, RegistryJson.of(registered)));
     }

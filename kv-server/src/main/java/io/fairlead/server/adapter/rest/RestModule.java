@@ -8,7 +8,9 @@ import io.fairlead.server.common.option.Option;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import io.fairlead.server.limits.LimitGroup;
+import io.fairlead.server.observability.metrics.FleetMetrics;
 import io.fairlead.server.replica.Protocol;
+import io.fairlead.server.service.configcenter.ChangeFeed;
 import io.fairlead.server.service.configcenter.DocumentScanner;
 import io.fairlead.server.service.environment.DocumentTransfer;
 import io.fairlead.server.service.environment.NamespaceStore;
@@ -60,6 +62,18 @@ public final class RestModule implements AdapterModule {
                         context.replica().memory())
                 .addTo(routes);
         new ReleaseRoutes(releases, context.configCenter(), context.replica()).addTo(routes);
+        ChangeFeed changes = new ChangeFeed(context.replica());
+        new DocumentChangeRoutes(
+                        context.configCenter(),
+                        changes,
+                        context.registry(),
+                        context.replica().memory())
+                .addTo(routes);
+        FleetMetrics.register(
+                context.metrics(),
+                context.registry(),
+                changes,
+                context.replica().subscribers());
         new SubscriptionRoutes(context).addTo(routes);
         ClusterRoutes.add(
                 routes,

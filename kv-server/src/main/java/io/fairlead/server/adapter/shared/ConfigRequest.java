@@ -93,6 +93,15 @@ public record ConfigRequest(WebRequest request) {
 
     /** Decodes and validates the body asynchronously, because a large one would block the event loop. */
     public CompletionStage<DocumentDraft> draft(ConfigCenter center) {
+        return draft(center, validates());
+    }
+
+    /** Like {@link #draft}, without the syntax check. */
+    public CompletionStage<DocumentDraft> uncheckedDraft(ConfigCenter center) {
+        return draft(center, false);
+    }
+
+    private CompletionStage<DocumentDraft> draft(ConfigCenter center, boolean checksSyntax) {
         ContentType type = query("type")
                 .map(ContentType::fromName)
                 .orElseGet(() -> ContentType.fromDocumentName(documentId().name()));
@@ -102,7 +111,7 @@ public record ConfigRequest(WebRequest request) {
         }
         Matcher charset = CHARSET.matcher(header("content-type").orElse(""));
         String declared = charset.find() ? charset.group(1) : "";
-        return center.draft(request.caller(), documentId(), type, request.body().plain(), declared, validates());
+        return center.draft(request.caller(), documentId(), type, request.body().plain(), declared, checksSyntax);
     }
 
     /** Whether the syntax of documents is checked; {@code validate=false} skips that. */

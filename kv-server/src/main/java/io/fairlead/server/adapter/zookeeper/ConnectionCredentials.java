@@ -179,8 +179,7 @@ final class ConnectionCredentials implements Caller {
     }
 
     /** The owner that a session needs for these credentials; null if they name no user. */
-    @Nullable
-    Login login() {
+    @Nullable Login login() {
         return login;
     }
 

@@ -240,8 +240,7 @@ final class DataTree {
         }
     }
 
-    @Nullable
-    Znode find(String path) {
+    @Nullable Znode find(String path) {
         return nodes.get(path);
     }
 

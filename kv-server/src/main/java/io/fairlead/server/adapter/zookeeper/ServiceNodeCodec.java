@@ -65,8 +65,7 @@ record ServiceNodeCodec(String servicesPath) {
     }
 
     /** Returns the part of the registry that a path stands for; null if it has nothing to do with services. */
-    @Nullable
-    ServiceScope scopeOf(String path) {
+    @Nullable ServiceScope scopeOf(String path) {
         if (path.startsWith(DUBBO + "/")) {
             try {
                 return dubboScopeOf(path);

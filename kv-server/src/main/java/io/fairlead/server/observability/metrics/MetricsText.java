@@ -16,6 +16,8 @@ import java.util.Map;
 
 /** Renders the metrics of a member and of its JVM in Prometheus' text format. */
 public final class MetricsText {
+    static final String PER_SERVICE_PREFIX = "fairlead_registry_service_";
+
     /** The media type of the text. */
     public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
@@ -42,11 +44,21 @@ public final class MetricsText {
 
     /** Reads all metrics. This blocks: the text has thousands of lines, and the first call loads many classes. */
     public static String scrape(PrometheusRegistry member) {
+        return scrape(member, true);
+    }
+
+    /** As above, with or without the metrics that name services. */
+    public static String scrape(PrometheusRegistry member, boolean namesServices) {
         PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.builder().build();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         MetricSnapshots jvm = Jvm.METRICS.scrape();
         try {
-            writer.write(bytes, member.scrape());
+            writer.write(
+                    bytes,
+                    new MetricSnapshots(member.scrape().stream()
+                            .filter(one -> namesServices
+                                    || !one.getMetadata().getName().startsWith(PER_SERVICE_PREFIX))
+                            .toList()));
             writer.write(bytes, underEtcdNames(jvm));
             writer.write(bytes, jvm);
         } catch (IOException e) {

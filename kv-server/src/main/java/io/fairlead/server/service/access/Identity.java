@@ -17,15 +17,19 @@ import java.util.concurrent.CompletionStage;
  * @param rights its permissions; all if authentication is disabled
  * @param roles the names of its roles
  * @param readable the key ranges that it may read, in key order
+ * @param writable the key ranges that it may write, in key order
  */
-public record Identity(Rights rights, List<String> roles, List<KeyRange> readable) {
+public record Identity(Rights rights, List<String> roles, List<KeyRange> readable, List<KeyRange> writable) {
     /** Looks up a caller in this member's state, so that it also works without a quorum. */
     public static CompletionStage<Identity> of(Replica replica, Caller caller) {
         return replica.read(caller, Need.USER, Freshness.LOCAL, Length.LONG, store -> {
             Rights rights = replica.rights(caller);
             User user = store.accounts().user(rights.user());
             return new Identity(
-                    rights, user == null ? List.of() : user.getRolesList(), rights.readable(KeyRange.all()));
+                    rights,
+                    user == null ? List.of() : user.getRolesList(),
+                    rights.readable(KeyRange.all()),
+                    rights.writable(KeyRange.all()));
         });
     }
 }

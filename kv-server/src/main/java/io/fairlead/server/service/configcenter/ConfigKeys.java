@@ -73,6 +73,14 @@ final class ConfigKeys {
                 : Optional.empty();
     }
 
+    /** Returns the document that the key of a version belongs to. */
+    static Optional<DocumentId> parseDocumentOfVersion(ByteString key) {
+        String[] names = key.toStringUtf8().split("/", 8);
+        return names.length == 7
+                ? parseDocumentId(ROOT.concat(utf8(String.join("/", names[2], "doc", names[4], names[5]))))
+                : Optional.empty();
+    }
+
     /** Whether a key is below the {@code history/} prefix of a namespace. */
     static boolean isInHistory(ByteString key) {
         return parseNamespacePrefix(key)

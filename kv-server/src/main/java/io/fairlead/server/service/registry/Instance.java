@@ -98,6 +98,25 @@ public record Instance(
         return new InstanceKey(namespace, group, service, id);
     }
 
+    /** The API through which it registered: {@code eureka}, {@code consul}, {@code nacos}, {@code zookeeper} or {@code http}. */
+    public String protocol() {
+        // Other adapters can add values later, such as the status through Eureka's API, so the order matters.
+        for (String prefix : List.of("zookeeper.", "nacos.", "consul.", "eureka.")) {
+            if (extras.keySet().stream().anyMatch(key -> key.startsWith(prefix))) {
+                return prefix.substring(0, prefix.length() - 1);
+            }
+        }
+        return node == null ? "http" : "consul";
+    }
+
+    /** Whether it was taken out of service on purpose, by an operator or for its own shutdown. */
+    public boolean wasTakenOutOfService() {
+        InstanceStatus now = effectiveStatus();
+        return now == InstanceStatus.DRAINING
+                || now == InstanceStatus.OUT_OF_SERVICE
+                || (now == InstanceStatus.UP && weight == 0);
+    }
+
     /** The name of its {@link Node}. Without a link to one, that is its host. */
     public String nodeName() {
         return node != null ? node.name() : extras.getOrDefault(ConsulAttributes.NODE, host);

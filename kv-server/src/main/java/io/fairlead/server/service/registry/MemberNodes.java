@@ -36,8 +36,7 @@ public final class MemberNodes {
                 .toList();
     }
 
-    @Nullable
-    String ownAddress() {
+    @Nullable String ownAddress() {
         return members().stream()
                 .filter(member -> member.getID() == replica.memberId())
                 .map(MemberNodes::addressOf)

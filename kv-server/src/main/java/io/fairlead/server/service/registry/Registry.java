@@ -50,6 +50,7 @@ public final class Registry {
     private final LoadBalancer loadBalancer;
     private final MemberNodes memberNodes;
     private final Clock clock;
+    private final LostServices lostServices;
     private final RegistryEventStream.LastBatch parsedEvents = new RegistryEventStream.LastBatch();
 
     /**
@@ -80,6 +81,18 @@ public final class Registry {
         new SelfPreservationFlag(replica, selfPreservation, worker).start();
         new OverrideRetention(replica, cache, worker, rules.overrideRetention()).start();
         new NodeFollower(replica, this, cache, worker).start();
+        this.lostServices = new LostServices(replica, cache, clock);
+        lostServices.start();
+    }
+
+    /** The services that have lost all instances lately. No permission is checked. */
+    public LostServices lostServices() {
+        return lostServices;
+    }
+
+    /** All services as this member knows them now, for its own use: no permission is checked. */
+    public List<Service> localServices() {
+        return cache.latest().services();
     }
 
     /**

@@ -21,6 +21,27 @@ public final class RegistryLimits {
     static final Limit FURTHER_CHECKS =
             GROUP.number("registry_further_checks", "Number of additional health checks of an instance", 7, "");
 
+    static final Limit LOST_SERVICES = GROUP.number(
+            "registry_lost_services",
+            "Number of services without instances that stay listed and monitored",
+            1_000,
+            "",
+            "The oldest is no longer listed.");
+    static final Limit LOST_SERVICE_HOURS = GROUP.number(
+            "registry_lost_service_hours",
+            "Time for which a service without instances stays listed and monitored",
+            24,
+            "hours",
+            "It is no longer listed.");
+
+    /** The services that have metrics of their own. */
+    public static final Limit MONITORED_SERVICES = GROUP.number(
+            "registry_monitored_services",
+            "Number of services that have metrics of their own",
+            1_000,
+            "",
+            "The healthiest are left out.");
+
     /** The checks in one record. */
     public static final Limit CHECKS =
             GROUP.number("registry_checks", "Number of health checks of an instance or a node", 64, "");

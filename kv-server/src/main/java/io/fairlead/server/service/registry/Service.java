@@ -23,6 +23,9 @@ public final class Service {
     /** Remembers {@link #lastNodeChange}, because it visits every instance. */
     private volatile @Nullable NodeChange nodeChange;
 
+    /** Remembers {@link #health}, because every scrape of the metrics asks for it. */
+    private volatile @Nullable ServiceHealth health;
+
     private record NodeChange(long nodesRevision, long revision) {}
 
     Service(ServiceKey key, Collection<RegisteredInstance> sortedById) {
@@ -49,6 +52,16 @@ public final class Service {
     public @Nullable RegisteredInstance find(String id) {
         int index = indexOf(id);
         return index < 0 ? null : instances[index];
+    }
+
+    /** Counts its instances by their state. */
+    public ServiceHealth health() {
+        ServiceHealth known = health;
+        if (known == null) {
+            known = ServiceHealth.of(instances());
+            health = known;
+        }
+        return known;
     }
 
     long lastChange() {

@@ -401,6 +401,46 @@ paths:
           description: The instance is not registered.
         default:
           $ref: '#/components/responses/Problem'
+  /registry/v1/summary:
+    get:
+      tags: [Service discovery]
+      summary: Summarize the health of services
+      description: >-
+        Uses this member's own data, so it needs no quorum.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/allNamespaces'
+        - $ref: '#/components/parameters/serviceSearch'
+      responses:
+        '200':
+          description: >-
+            An object with two arrays. Each entry of `services` has the numbers of `instances`, `available`,
+            `outOfService` and `warningChecks`, and the numbers of instances by `zones`, `versions` and
+            `protocols`. `lost` has the services that have lost all instances lately, with the time in
+            `lostMillis`.
+          content:
+            application/json:
+              schema:
+                type: object
+        default:
+          $ref: '#/components/responses/Problem'
+  /registry/v1/namespaces:
+    get:
+      tags: [Service discovery]
+      summary: List the namespaces that have services
+      description: >-
+        Uses this member's own data, so it needs no quorum.
+      responses:
+        '200':
+          description: >-
+            An object whose array `namespaces` has each `namespace` with its numbers of `services` and
+            `instances`.
+          content:
+            application/json:
+              schema:
+                type: object
+        default:
+          $ref: '#/components/responses/Problem'
   /registry/v1/events:
     get:
       tags: [Registry events]
@@ -411,6 +451,7 @@ paths:
         event ID in the `Last-Event-ID` header misses no event.
       parameters:
         - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/allNamespaces'
         - $ref: '#/components/parameters/eventGroup'
         - $ref: '#/components/parameters/service'
         - $ref: '#/components/parameters/from'
@@ -437,6 +478,7 @@ paths:
       summary: Compare the registry at two points in time
       parameters:
         - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/allNamespaces'
         - $ref: '#/components/parameters/eventGroup'
         - $ref: '#/components/parameters/service'
         - $ref: '#/components/parameters/from'
@@ -575,6 +617,28 @@ paths:
             text/event-stream:
               schema:
                 type: string
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/changes:
+    get:
+      tags: [Configuration documents]
+      summary: List recent changes of documents
+      description: >-
+        Needs `from`.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/allNamespaces'
+        - $ref: '#/components/parameters/from'
+        - $ref: '#/components/parameters/limit'
+      responses:
+        '200':
+          description: >-
+            An object whose array `changes` has the new versions without content, each with its document and
+            `revision`.
+          content:
+            application/json:
+              schema:
+                type: object
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents:
@@ -812,6 +876,34 @@ paths:
                 type: string
         '404':
           description: A version is not in the history, or there is no earlier published version.
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/documents/{document}/validate:
+    parameters:
+      - $ref: '#/components/parameters/documentInPath'
+    post:
+      tags: [Configuration documents]
+      summary: Check the syntax of a text
+      description: >-
+        Stores nothing.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/type'
+      requestBody:
+        description: The text.
+        content:
+          text/plain:
+            schema:
+              type: string
+      responses:
+        '200':
+          description: >-
+            An object with `valid`, and with `problem` if the text is invalid.
+          content:
+            application/json:
+              schema:
+                type: object
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/documents/{document}/rollback:
@@ -1156,6 +1248,8 @@ paths:
     get:
       tags: [Cluster diagnostics]
       summary: Get the status of all members
+      parameters:
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: The leader, lag and disk usage that each member reports.
@@ -1163,6 +1257,40 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/Members'
+        default:
+          $ref: '#/components/responses/Problem'
+  /cluster/v1/explain:
+    get:
+      tags: [Cluster diagnostics]
+      summary: Diagnose the cluster
+      description: >-
+        Reports what `kvctl explain` does, as this member sees it.
+      parameters:
+        - $ref: '#/components/parameters/stale'
+      responses:
+        '200':
+          description: >-
+            An object whose array `findings` has each `problem` with its `remedy`.
+          content:
+            application/json:
+              schema:
+                type: object
+        default:
+          $ref: '#/components/responses/Problem'
+  /cluster/v1/new-member:
+    get:
+      tags: [Cluster diagnostics]
+      summary: Check whether a member can be added
+      description: >-
+        Changes nothing, and needs the `root` role. The status is 400 for an unusable URL, and 409 if too few
+        members are running.
+      parameters:
+        - $ref: '#/components/parameters/peerURLs'
+        - $ref: '#/components/parameters/replaces'
+      responses:
+        '204':
+          description: >-
+            The member can be added.
         default:
           $ref: '#/components/responses/Problem'
   /cluster/v1/hour:
@@ -1233,6 +1361,8 @@ paths:
       summary: Get the identity of the caller
       description: >-
         Every caller may request this, also with an API token or an anonymous role.
+      parameters:
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: >-
@@ -1815,9 +1945,27 @@ components:
     allNamespaces:
       name: allNamespaces
       in: query
-      description: 'Searches every namespace.'
+      description: 'Covers every namespace instead of one.'
       schema:
         type: boolean
+    serviceSearch:
+      name: q
+      in: query
+      description: 'Must occur in the name of a service, or in the ID or address of one of its instances.'
+      schema:
+        type: string
+    peerURLs:
+      name: peerURLs
+      in: query
+      description: 'The peer URLs of the new member, separated by commas.'
+      schema:
+        type: string
+    replaces:
+      name: replaces
+      in: query
+      description: 'The ID of the member that will be removed first, in hexadecimal.'
+      schema:
+        type: string
     searchText:
       name: text
       in: query
@@ -2122,6 +2270,9 @@ components:
         healthy:
           type: boolean
           description: False if a health check is critical.
+        protocol:
+          type: string
+          description: 'The API through which it registered: `http`, `eureka`, `consul`, `nacos` or `zookeeper`.'
         effectiveStatus:
           allOf:
             - $ref: '#/components/schemas/Status'
@@ -2638,9 +2789,13 @@ components:
     Members:
       type: object
       description: >-
-        The status of all members. A member that did not respond has only `id`, `name`, `answers`, `isLearner`
-        and its URLs.
+        The status of all members. A member that did not respond has only `id`, `name`, `answers`, `isSelf`,
+        `isLearner` and its URLs.
       properties:
+        quotaBytes:
+          type: integer
+          format: int64
+          description: The quota of this member's store.
         members:
           type: array
           items:
@@ -2655,6 +2810,9 @@ components:
               answers:
                 type: boolean
                 description: Whether the member responded.
+              isSelf:
+                type: boolean
+                description: Whether it is the member that serves this request.
               isLearner:
                 type: boolean
                 description: Whether the member is a learner (non-voting member).
@@ -2805,6 +2963,11 @@ components:
                   The key after the last one, in base64. A single zero byte means that there is no end.
           description: >-
             The key ranges that the caller may read, in key order.
+        writable:
+          type: array
+          items:
+            type: object
+          description: The key ranges that the caller may write, in the same form.
     ResourceType:
       type: string
       description: The type of resource that a grant applies to.

@@ -184,6 +184,9 @@ class RegistryRoutesTest {
                 "{'host':'h','status':'WELL'}             | 'status' must be one of [UP, STARTING",
                 "{'host':'h','metadata':'x'}              | 'metadata' must be an object",
                 "{'host':'h','metadata':{'a':{'b':1}}}    | 'metadata.a' must be a string",
+                "{'host':'http://10.0.0.1'}               | without a scheme, port or path",
+                "{'host':'10.0.0.1:8080'}                 | without a scheme, port or path",
+                "{'host':'[::1]:8080'}                    | without a scheme, port or path",
                 "{'host':null}                            | the instance host is missing",
                 "{'host':'h'} {}                          | not valid JSON",
             })

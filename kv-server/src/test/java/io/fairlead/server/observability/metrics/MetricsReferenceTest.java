@@ -215,6 +215,7 @@ class MetricsReferenceTest {
     void metrics_page_lists_every_exported_metric() throws IOException {
         HttpTester http = new HttpTester(MEMBERS.get(0).port());
         List.of("/readyz", "/v2/keys/", "/v2/keys/missing").forEach(path -> http.send("GET", path));
+        http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");
         String expected = page(rows(scrape(MEMBERS.get(0))));
         Files.writeString(EXPECTED, expected);
 

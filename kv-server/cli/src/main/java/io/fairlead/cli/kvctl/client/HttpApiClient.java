@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> one.
  */
 public final class HttpApiClient {
+    private static final String EVENTS = "text/event-stream";
     private static final long RETRY_PAUSE_MILLIS = 200;
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
@@ -121,6 +123,39 @@ public final class HttpApiClient {
                         written -> "");
         return send(new Request("GET", path, new byte[0], "", longTimeout(), handler), true)
                 .body();
+    }
+
+    /**
+     * Follows a stream of registry events after a revision, at one member after the other.
+     *
+     * @param path has a query
+     * @throws CallException if a member rejects the request; it returns in no other way
+     */
+    public void follow(String path, long revision, Consumer<JsonNode> listener) {
+        EventLines events = new EventLines(revision, listener);
+        BodyHandler<String> handler = info -> info.statusCode() == 200
+                ? BodySubscribers.fromLineSubscriber(events, any -> "", StandardCharsets.UTF_8, null)
+                : BodySubscribers.ofString(StandardCharsets.UTF_8);
+        for (int turn = 0; ; turn = (turn + 1) % access.endpoints().size()) {
+            Endpoint endpoint = access.endpoints().get(turn);
+            try {
+                HttpResponse<String> response = exchange(
+                        endpoint,
+                        new Request(
+                                "GET",
+                                path + "&from=" + (events.lastId() + 1),
+                                new byte[0],
+                                EVENTS,
+                                access.timeout(),
+                                handler));
+                if (response.statusCode() != 200 && !isUnavailable(response)) {
+                    throw failure(endpoint, response);
+                }
+            } catch (IOException e) {
+                access.journal().accept(endpoint + ": " + describe(e));
+            }
+            Sleeps.sleepMillis(RETRY_PAUSE_MILLIS);
+        }
     }
 
     private Duration longTimeout() {
@@ -236,6 +271,9 @@ public final class HttpApiClient {
             request.method(call.method, BodyPublishers.noBody());
         } else {
             request.method(call.method, BodyPublishers.ofByteArray(call.body)).header("Content-Type", call.type);
+        }
+        if (call.type.equals(EVENTS)) {
+            request.header("Accept", EVENTS);
         }
         ClusterClient.Credentials user = access.user();
         if (access.apiToken() != null) {

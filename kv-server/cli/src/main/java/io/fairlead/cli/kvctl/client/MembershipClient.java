@@ -73,7 +73,8 @@ public record MembershipClient(ClusterClient client) {
         } catch (NumberFormatException e) {
             throw new CommandException(
                     CommandException.BAD_ARGUMENTS,
-                    "unknown member '" + member + "': run 'kvctl member list' to see the names and IDs");
+                    "unknown member '" + member
+                            + "': run 'kvctl member list' to see the names and IDs; a member that has never started has only an ID");
         }
     }
 }

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.protobuf.ByteString;
 import io.fairlead.cli.kvctl.client.ClusterClient;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
-import io.fairlead.cli.kvctl.client.MemberStatus;
 import io.fairlead.cli.kvctl.client.RequestRange;
+import io.fairlead.cli.kvctl.client.StatusQueries;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.ProgressBar;
 import io.fairlead.cli.kvctl.output.Terminal;
@@ -16,6 +16,7 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
+import io.fairlead.server.observability.diagnostics.MemberStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -107,7 +108,7 @@ public final class BenchCommand implements Runnable {
         Runtime.getRuntime().addShutdownHook(atEnd);
         long[] nanos;
         double seconds;
-        double roundTrip = MemberStatus.queryAll(client).stream()
+        double roundTrip = StatusQueries.queryAll(client).stream()
                 .filter(MemberStatus::isReachable)
                 .mapToDouble(MemberStatus::millis)
                 .min()

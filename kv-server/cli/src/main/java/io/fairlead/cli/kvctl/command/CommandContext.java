@@ -7,6 +7,7 @@ import io.fairlead.cli.kvctl.output.FieldPrinter;
 import io.fairlead.cli.kvctl.output.GoJson;
 import io.fairlead.cli.kvctl.output.Terminal;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state that the commands of one invocation share: the global options, the terminal and the client. */
@@ -33,6 +34,15 @@ public final class CommandContext implements AutoCloseable {
     public @Nullable String environment(String name) {
         String own = environment.get("KVCTL_" + name);
         return own == null ? environment.get("ETCDCTL_" + name) : own;
+    }
+
+    /** The shell command that edits a file. */
+    String editor() {
+        return Stream.of("VISUAL", "EDITOR")
+                .map(name -> environment.getOrDefault(name, ""))
+                .filter(command -> !command.isBlank())
+                .findFirst()
+                .orElse("vi");
     }
 
     /** Who asks the members; connects when it is first asked. */

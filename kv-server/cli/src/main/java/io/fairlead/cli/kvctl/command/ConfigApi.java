@@ -5,10 +5,13 @@ import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
+import io.fairlead.server.common.Json;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -120,7 +123,8 @@ final class ConfigApi {
         }
     }
 
-    private JsonNode apply(String method, String request, byte[] body) {
+    /** Sends a change once, because a repetition would fail its condition. */
+    JsonNode apply(String method, String request, byte[] body) {
         try {
             return http.sendLong(method, request, body, false);
         } catch (CallException e) {
@@ -132,6 +136,23 @@ final class ConfigApi {
                     e.getMessage() + "\n  some or all changes may have been applied: run the command again to see"
                             + " and apply the rest");
         }
+    }
+
+    /** Reports the result of a change, with the server's remarks, such as on a canary release that stays active. */
+    void report(JsonNode result, String line) {
+        printer.printLine(result, line);
+        Stream.of("warning", "note")
+                .filter(result::has)
+                .forEach(field ->
+                        context.terminal().warn("Note: " + result.path(field).asText()));
+    }
+
+    void printDiff(String diff) {
+        printer.printLine(
+                Json.MAPPER.createObjectNode().put("diff", diff),
+                diff.isEmpty()
+                        ? "No lines differ."
+                        : diff.lines().map(ConfigApi::printable).collect(Collectors.joining("\n")));
     }
 
     /** Prints a line in the simple format only. */

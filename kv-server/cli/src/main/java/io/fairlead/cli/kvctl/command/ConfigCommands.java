@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** {@code kvctl config}. */
 @Command(
         name = "config",
-        description = "Publishes, exports, imports, clones, compares and searches configuration documents.")
+        description = "Reads, publishes, rolls back, exports, imports and searches configuration documents.")
 public final class ConfigCommands {
     private static final List<String> OUTCOMES = List.of("new", "changed", "unchanged", "skipped", "conflict");
 
@@ -103,6 +103,71 @@ public final class ConfigCommands {
     @Command(description = "Publishes a file as a document.", footer = "  kvctl config put orders.yml -n prod")
     void put(@Mixin Publication publication) {
         publication.run(context);
+    }
+
+    @Command(
+            description = "Prints the content of a document.",
+            footer = "  kvctl config get orders.yml -n prod > orders.yml")
+    void get(
+            @Mixin DocumentRef document,
+            @Option(names = "--version", paramLabel = "N", description = "A version from the history.") @Nullable Long version,
+            @Option(names = "--canary", description = "The content of the canary release.") boolean isCanary) {
+        document.print(context, version, isCanary);
+    }
+
+    @Command(
+            description =
+                    "Opens a document in $VISUAL or $EDITOR, shows the changes and asks before it publishes them.",
+            footer = "  kvctl config edit orders.yml -n prod --comment 'larger pool'")
+    void edit(
+            @Mixin DocumentChange change,
+            @Option(names = "--no-validate", description = "Skip the syntax check.") boolean skipsValidation) {
+        change.edit(context, !skipsValidation);
+    }
+
+    @Command(
+            description =
+                    "Shows the lines that the last publication changed, or that differ between versions or from a file.",
+            footer = {
+                "  kvctl config diff orders.yml -n prod --from 3",
+                "  kvctl config diff orders.yml -n prod --file new.yml"
+            })
+    void diff(
+            @Mixin DocumentRef document,
+            @Option(names = "--from", paramLabel = "N", description = "The older version.") @Nullable Long from,
+            @Option(names = "--to", paramLabel = "N", description = "The newer version. Default: the published one.")
+                    @Nullable Long to,
+            @Option(
+                            names = {"-f", "--file"},
+                            paramLabel = "FILE",
+                            description = "Compare with this file.")
+                    @Nullable Path file) {
+        document.printDiff(context, from, to, file);
+    }
+
+    @Command(
+            description = "Lists the versions of a document, the newest first.",
+            footer = "  kvctl config history orders.yml -n prod")
+    void history(@Mixin DocumentRef document) {
+        document.printHistory(new ConfigApi(context));
+    }
+
+    @Command(
+            description =
+                    "Publishes an earlier version again, also of a deleted document. Shows the changes and asks first.",
+            footer = "  kvctl config rollback orders.yml --to 3 -n prod")
+    void rollback(
+            @Mixin DocumentChange change,
+            @Option(names = "--to", required = true, paramLabel = "N", description = "The version to restore.")
+                    long version) {
+        change.rollBack(context, version);
+    }
+
+    @Command(
+            description = "Deletes a document and its canary release. Its history is kept.",
+            footer = "  kvctl config delete old.yml -n prod")
+    void delete(@Mixin DocumentChange change) {
+        change.delete(context);
     }
 
     static ObjectNode printableRow(JsonNode json, String... fields) {
@@ -267,13 +332,7 @@ public final class ConfigCommands {
         ConfigApi api = new ConfigApi(context);
         String route = "/compare" + scope.query() + target.query();
         if (name != null) {
-            String diff = api.getText("/documents/" + AccessApi.segment("DOCUMENT", name) + route);
-            api.printer()
-                    .printLine(
-                            Json.MAPPER.createObjectNode().put("diff", diff),
-                            diff.isEmpty()
-                                    ? "No lines differ."
-                                    : diff.lines().map(ConfigApi::printable).collect(Collectors.joining("\n")));
+            api.printDiff(api.getText("/documents/" + AccessApi.segment("DOCUMENT", name) + route));
             return;
         }
         JsonNode found = api.get(route);

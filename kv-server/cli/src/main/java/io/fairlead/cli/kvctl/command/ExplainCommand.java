@@ -4,13 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
-import io.fairlead.cli.kvctl.client.MemberStatus;
+import io.fairlead.cli.kvctl.client.StatusQueries;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.CommandResult;
 import io.fairlead.cli.kvctl.output.FieldPrinter;
 import io.fairlead.cli.kvctl.output.GoJson;
 import io.fairlead.cli.kvctl.output.Table;
 import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.server.observability.diagnostics.ClusterDiagnostics;
+import io.fairlead.server.observability.diagnostics.MemberStatus;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -31,7 +33,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<MemberStatus> members = MemberStatus.queryAll(session.client());
+        List<MemberStatus> members = StatusQueries.queryAll(session.client());
         HttpApiClient pages = new HttpApiClient(session.client().config());
         List<ClusterDiagnostics.Finding> findings = ClusterDiagnostics.diagnose(
                 members,

@@ -14,6 +14,7 @@ import io.fairlead.kv.proto.MemberRemoveRequest;
 import io.fairlead.kv.proto.MemberRemoveResponse;
 import io.fairlead.kv.proto.StatusRequest;
 import io.fairlead.kv.proto.StatusResponse;
+import io.fairlead.server.members.NewMemberCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -73,7 +74,12 @@ public final class MemberReplaceCommand implements Runnable {
                 .orElseThrow(() -> new CommandException(
                         CommandException.BAD_ARGUMENTS,
                         "unknown member " + old + ": it may have been replaced already"));
-        requireMajority(client, all, leaving);
+        List<Member> staying =
+                all.stream().filter(member -> !member.equals(leaving)).toList();
+        NewMemberCheck.urlProblem(peerUrls, staying).ifPresent(problem -> {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "nothing was changed: " + problem);
+        });
+        requireMajority(client, staying);
         Terminal terminal = session.terminal();
         ConfirmationPrompt.confirm(
                 terminal, isConfirmed, "Permanently remove " + displayName(leaving) + " and add " + name + "?");
@@ -89,11 +95,9 @@ public final class MemberReplaceCommand implements Runnable {
         return member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
     }
 
-    /** Without the old one and before the new one is started, a majority of what is left has to be up. */
-    private static void requireMajority(ClusterClient client, List<Member> all, Member leaving) {
-        List<Member> rest = all.stream()
-                .filter(member -> !member.equals(leaving) && !member.getIsLearner())
-                .toList();
+    private static void requireMajority(ClusterClient client, List<Member> staying) {
+        List<Member> rest =
+                staying.stream().filter(member -> !member.getIsLearner()).toList();
         List<Boolean> up = MembershipClient.queryInParallel(
                 rest.stream()
                         .filter(member -> member.getClientURLsCount() > 0)
@@ -101,15 +105,11 @@ public final class MemberReplaceCommand implements Runnable {
                         .toList(),
                 endpoint -> seesLeader(client, endpoint));
         long answering = up.stream().filter(answers -> answers).count();
-        int needed = (rest.size() + 1) / 2 + 1;
-        if (answering < needed) {
+        NewMemberCheck.quorumProblem(answering, rest.size()).ifPresent(problem -> {
             throw new CommandException(
                     CommandException.FAILED,
-                    "nothing was changed: " + answering
-                            + " other voting members are reachable and have a leader, but " + needed
-                            + " are needed for a quorum until the new member starts\n  run 'kvctl explain' to"
-                            + " diagnose the other members");
-        }
+                    "nothing was changed: " + problem + "\n  run 'kvctl explain' to diagnose the other members");
+        });
     }
 
     private static boolean seesLeader(ClusterClient client, Endpoint endpoint) {

@@ -5,7 +5,11 @@ import static io.fairlead.cli.kvctl.command.ConfigApi.nameOf;
 import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.server.common.Json;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +19,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kvctl namespace}. */
-@Command(name = "namespace", description = "Manages the namespaces of configuration documents.")
+@Command(name = "namespace", description = "Lists, describes and deletes namespaces.")
 public final class NamespaceCommands {
     private static final String[] COLUMNS = {"namespace", "displayName", "documents", "description"};
+    private static final String[] LIST_COLUMNS = {
+        "namespace", "displayName", "documents", "services", "instances", "description"
+    };
 
     private final CommandContext context;
 
@@ -30,7 +37,8 @@ public final class NamespaceCommands {
     }
 
     @Command(
-            description = "Lists the namespaces with their descriptions and numbers of documents.",
+            description =
+                    "Lists the namespaces with their descriptions and numbers of documents, services and instances.",
             footer = "  kvctl namespace list")
     void list() {
         ConfigApi api = new ConfigApi(context);
@@ -40,17 +48,34 @@ public final class NamespaceCommands {
                     CommandException.FAILED,
                     "the endpoint does not support this command: it is an older release of Fairlead");
         }
-        print(api, found, found.path("namespaces").valueStream());
+        Map<String, ObjectNode> all = new TreeMap<>();
+        JsonNode ofServices = new AccessApi(context, RegistryApi.ROOT).get("/namespaces");
+        Stream.of(found, ofServices)
+                .flatMap(list -> list.path("namespaces").valueStream())
+                .forEach(one -> all.computeIfAbsent(
+                                one.path("namespace").asText(),
+                                id -> Json.MAPPER
+                                        .createObjectNode()
+                                        .put("namespace", id)
+                                        .put("displayName", id)
+                                        .put("description", "")
+                                        .put("documents", 0)
+                                        .put("services", 0)
+                                        .put("instances", 0))
+                        .setAll((ObjectNode) one));
+        ObjectNode json = Json.MAPPER.createObjectNode();
+        json.putArray("namespaces").addAll(all.values());
+        print(api, json, json.path("namespaces").valueStream(), LIST_COLUMNS);
     }
 
-    private static void print(ConfigApi api, JsonNode json, Stream<JsonNode> namespaces) {
+    private static void print(ConfigApi api, JsonNode json, Stream<JsonNode> namespaces, String... columns) {
         api.printer()
                 .printRows(
                         json,
                         namespaces
-                                .<JsonNode>map(one -> ConfigCommands.printableRow(one, COLUMNS))
+                                .<JsonNode>map(one -> ConfigCommands.printableRow(one, columns))
                                 .toList(),
-                        COLUMNS);
+                        columns);
     }
 
     @Command(
@@ -65,7 +90,7 @@ public final class NamespaceCommands {
         String changes = parameter("displayName", displayName) + parameter("description", description);
         JsonNode found =
                 changes.isEmpty() ? api.get(path(id)) : api.printer().change("PUT", path(id) + "?" + changes, null);
-        print(api, found, Stream.of(found));
+        print(api, found, Stream.of(found), COLUMNS);
     }
 
     @Command(

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,14 +24,8 @@ final class Publication {
     @Option(names = "--name", paramLabel = "NAME", description = "The name of the document. Default: that of the file.")
     @Nullable String name;
 
-    @Option(
-            names = {"-n", "--namespace"},
-            paramLabel = "NAME",
-            description = "The namespace. Default: public.")
-    @Nullable String namespace;
-
-    @Option(names = "--group", paramLabel = "NAME", description = "The group. Default: DEFAULT_GROUP.")
-    @Nullable String group;
+    @Mixin
+    Place place = new Place();
 
     @Option(
             names = "--type",
@@ -50,27 +45,29 @@ final class Publication {
     @Option(names = "--no-validate", description = "Skip the syntax check.")
     boolean skipsValidation;
 
-    void run(CommandContext context) {
+    /** Reads a file in any charset; {@code charset} is empty to detect it. */
+    static String read(CommandContext context, Path file, String charset, boolean validates) {
         if (!Files.exists(file) || Files.isDirectory(file)) {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "not a file: " + file);
         }
-        String text;
         try {
-            text = new SourceFile(file, charset, !skipsValidation, context.terminal()::warn).text();
+            return new SourceFile(file, charset, validates, context.terminal()::warn).text();
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, FileErrors.describe(e));
         }
+    }
+
+    void run(CommandContext context) {
+        String text = read(context, file, charset, !skipsValidation);
         ConfigApi api = new ConfigApi(context);
         JsonNode published = api.put(
                 "/documents/" + HttpApiClient.encode(name == null ? String.valueOf(file.getFileName()) : name)
-                        + "?validate=" + !skipsValidation + parameter("namespace", namespace)
-                        + parameter("group", group)
-                        + parameter("type", type) + parameter("comment", comment),
+                        + place.query() + "&validate=" + !skipsValidation + parameter("type", type)
+                        + parameter("comment", comment),
                 text.getBytes(StandardCharsets.UTF_8));
-        api.printer()
-                .printLine(
-                        published,
-                        ConfigApi.nameOf(published) + " is at version "
-                                + published.path("version").asLong() + ".");
+        api.report(
+                published,
+                ConfigApi.nameOf(published) + " is at version "
+                        + published.path("version").asLong() + ".");
     }
 }

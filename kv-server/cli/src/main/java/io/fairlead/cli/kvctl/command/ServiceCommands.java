@@ -1,18 +1,21 @@
 package io.fairlead.cli.kvctl.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+
+import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.common.Json;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kvctl service}. */
-@Command(name = "service", description = "Shows the state of the service registry.")
+@Command(name = "service", description = "Lists, registers, drains and watches services and their instances.")
 public final class ServiceCommands {
-    private static final int MAX_OUTPUT_LENGTH = 120;
+    private static final String SERVICE = "The name of the service.";
+    private static final String IDS = "The IDs of instances, as 'kvctl service get' shows them.";
 
     private final CommandContext context;
 
@@ -20,54 +23,144 @@ public final class ServiceCommands {
         this.context = context;
     }
 
+    private RegistryApi api() {
+        return new RegistryApi(context);
+    }
+
+    @Command(
+            description = "Lists services with their available instances, zones and versions, the least healthy first.",
+            footer = {
+                "  kvctl service list -n prod",
+                "  kvctl service list --all-namespaces --unhealthy",
+                "  kvctl service list -A 10.20.3.11"
+            })
+    void list(
+            @Parameters(
+                            paramLabel = "TEXT",
+                            arity = "0..1",
+                            description = "A part of the service's name, or of an instance's ID or address.")
+                    @Nullable String text,
+            @Mixin Place place,
+            @Option(
+                            names = {"-A", "--all-namespaces"},
+                            description = "List the services of every namespace.")
+                    boolean isEverywhere,
+            @Option(names = "--unhealthy", description = "Only services that have no instances, or unavailable ones.")
+                    boolean onlyUnhealthy) {
+        api().list(text, place, isEverywhere, onlyUnhealthy);
+    }
+
+    @Command(description = "Lists the instances of a service.", footer = "  kvctl service get orders -n prod")
+    void get(@Parameters(paramLabel = "SERVICE", description = SERVICE) String service, @Mixin Place place) {
+        api().printInstances(service, place);
+    }
+
     @Command(
             description = "Lists the health checks of a service's instances, with their results.",
             footer = "  kvctl service checks orders")
-    void checks(
-            @Parameters(paramLabel = "SERVICE", description = "The name of the service.") String service,
-            @Option(
-                            names = "--service-namespace",
-                            paramLabel = "NAME",
-                            defaultValue = "public",
-                            description = "The namespace of the service.")
-                    String namespace,
-            @Option(
-                            names = "--group",
-                            paramLabel = "NAME",
-                            defaultValue = "DEFAULT_GROUP",
-                            description = "The group of the service.")
-                    String group) {
-        AccessApi api = new AccessApi(context, "/registry/v1");
-        JsonNode found = api.get("/services/" + AccessApi.segment("SERVICE", service) + "?namespace="
-                + AccessApi.segment("namespace", namespace) + "&group=" + AccessApi.segment("group", group));
-        ObjectNode all = Json.MAPPER.createObjectNode();
-        ArrayNode checks = all.putArray("checks");
-        for (JsonNode instance : found.path("instances")) {
-            for (JsonNode check : instance.path("checks")) {
-                checks.addObject().put("instance", instance.path("id").asText()).setAll((ObjectNode) check);
-            }
-        }
-        api.printRows(
-                all,
-                checks.valueStream().map(ServiceCommands::row).toList(),
-                "instance",
-                "id",
-                "kind",
-                "status",
-                "output");
+    void checks(@Parameters(paramLabel = "SERVICE", description = SERVICE) String service, @Mixin Place place) {
+        api().printChecks(service, place);
     }
 
-    /** Clients and probed services choose these texts, which must not control the terminal. */
-    private static JsonNode row(JsonNode check) {
-        ObjectNode row = Json.MAPPER
-                .createObjectNode()
-                .put("kind", check.at("/definition/kind").asText());
-        for (String field : List.of("instance", "id", "status", "output")) {
-            row.put(field, check.path(field).asText().replaceAll("\\p{Cc}+", " "));
+    @Command(
+            description = "Registers an instance. Without --ttl, it stays until it is deregistered.",
+            footer = "  kvctl service register redis 10.0.0.5:6379 --zone east --metadata version=7.2")
+    void register(@Mixin NewInstance instance) {
+        instance.register(api());
+    }
+
+    @Command(
+            description = "Removes instances. One that is still running may register again.",
+            footer = "  kvctl service deregister orders orders-1 --reason 'scaled in'")
+    void deregister(
+            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
+            @Mixin Place place,
+            @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, which the events show.")
+                    @Nullable String reason) {
+        api().change(
+                        service,
+                        ids,
+                        place,
+                        new RegistryApi.Change("Deregistered", "DELETE", "", parameter("why", reason), null));
+    }
+
+    @Command(
+            description = "Stops new requests to instances. They stay registered.",
+            footer = "  kvctl service drain orders orders-1 orders-2 -n prod")
+    void drain(
+            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
+            @Mixin Place place) {
+        api().change(service, ids, place, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
+    }
+
+    @Command(
+            description = "Lets drained instances receive requests again.",
+            footer = "  kvctl service undrain orders orders-1 -n prod")
+    void undrain(
+            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
+            @Mixin Place place) {
+        api().change(service, ids, place, new RegistryApi.Change("Undrained", "DELETE", "/drain", "", null));
+    }
+
+    @Command(
+            description = "Overrides the weight of instances, which is their relative share of requests.",
+            footer = {
+                "  kvctl service weight orders orders-1 --to 0.1",
+                "  kvctl service weight orders orders-1 --reset"
+            })
+    void weight(
+            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
+            @Mixin Place place,
+            @Option(names = "--to", paramLabel = "WEIGHT", description = "The new weight, from 0 to 1000000.") @Nullable Double weight,
+            @Option(names = "--reset", description = "Use the weight that the instance reports again.")
+                    boolean resets) {
+        if (resets == (weight != null)) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --to WEIGHT or --reset");
         }
-        String output = row.path("output").asText();
-        return output.length() > MAX_OUTPUT_LENGTH
-                ? row.put("output", output.substring(0, MAX_OUTPUT_LENGTH) + "...")
-                : row;
+        api().change(
+                        service,
+                        ids,
+                        place,
+                        resets
+                                ? new RegistryApi.Change(
+                                        "Reset the weight of", "DELETE", "/overrides", "&field=weight", null)
+                                : new RegistryApi.Change(
+                                        "Set the weight of",
+                                        "PATCH",
+                                        "",
+                                        "",
+                                        Json.MAPPER.createObjectNode().put("weight", weight)));
+    }
+
+    @Command(
+            description = "Lists past registrations, changes and removals of instances, with their reasons.",
+            footer = {"  kvctl service events orders -n prod", "  kvctl service events --all-namespaces --since 10m"})
+    void events(
+            @Mixin ServiceEvents events,
+            @Option(
+                            names = "--since",
+                            paramLabel = "WHEN",
+                            defaultValue = "1h",
+                            description = "A duration before now, a timestamp or a revision. Default: 1h.")
+                    String since,
+            @Option(
+                            names = "--limit",
+                            paramLabel = "N",
+                            defaultValue = "100",
+                            description = "The number of newest events to show, up to 1000. Default: 100.")
+                    int limit) {
+        events.list(context, since, limit);
+    }
+
+    @Command(
+            description =
+                    "Prints events as they happen. After a failure it continues at another member, and misses none.",
+            footer = "  kvctl service watch orders -n prod")
+    void watch(@Mixin ServiceEvents events) {
+        events.watch(context);
     }
 }

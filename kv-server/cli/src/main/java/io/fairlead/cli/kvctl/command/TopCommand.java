@@ -4,11 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
-import io.fairlead.cli.kvctl.client.MemberStatus;
-import io.fairlead.cli.kvctl.output.ByteSizes;
+import io.fairlead.cli.kvctl.client.StatusQueries;
 import io.fairlead.cli.kvctl.output.Keyboard;
 import io.fairlead.cli.kvctl.output.Table;
 import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.server.common.ByteSizes;
+import io.fairlead.server.observability.diagnostics.MemberStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +92,7 @@ public final class TopCommand implements Runnable {
                 "store",
                 "disk free",
                 "version");
-        for (MemberStatus member : MemberStatus.queryAll(session.client())) {
+        for (MemberStatus member : StatusQueries.queryAll(session.client())) {
             JsonNode state = findMember(states, member.name());
             JsonNode hour = findMember(hours, member.name());
             String longest = lastValue(hour.path("longestSyncMillis"), " ms");

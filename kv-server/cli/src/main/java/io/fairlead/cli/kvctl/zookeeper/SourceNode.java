@@ -24,8 +24,7 @@ final class SourceNode {
     byte @Nullable [] data;
 
     /** Null if the ACL was first used while the snapshot was written. The log then has it. */
-    @Nullable
-    List<ZnodeAcl> acl;
+    @Nullable List<ZnodeAcl> acl;
 
     long czxid;
     long mzxid;

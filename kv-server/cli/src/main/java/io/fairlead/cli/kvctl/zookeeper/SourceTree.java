@@ -1,9 +1,9 @@
 package io.fairlead.cli.kvctl.zookeeper;
 
 import io.fairlead.cli.kvctl.common.CommandException;
-import io.fairlead.cli.kvctl.output.ByteSizes;
 import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreePaths;
+import io.fairlead.server.common.ByteSizes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,8 @@
-package io.fairlead.cli.kvctl.command;
+package io.fairlead.server.observability.diagnostics;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.fairlead.cli.kvctl.client.MemberStatus;
-import io.fairlead.cli.kvctl.output.ByteSizes;
+import io.fairlead.server.common.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -13,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /** Checks the status that members report. Each finding describes a problem and its remedy. */
-final class ClusterDiagnostics {
+public final class ClusterDiagnostics {
     private static final double SLOW_SYNC_MILLIS = 10;
     private static final double SLOW_ANSWER_MILLIS = 100;
     private static final long FAR_BEHIND = 5_000;
@@ -28,8 +27,8 @@ final class ClusterDiagnostics {
     private final List<MemberStatus> members;
     private final List<Finding> findings = new ArrayList<>();
 
-    /** Something is wrong, and this helps. */
-    record Finding(String problem, String remedy) {}
+    /** A problem and its remedy. */
+    public record Finding(String problem, String remedy) {}
 
     private ClusterDiagnostics(List<MemberStatus> members) {
         this.members = members;
@@ -43,7 +42,8 @@ final class ClusterDiagnostics {
      * @param hour the same of {@code /cluster/v1/hour}
      * @param slowCalls the same of {@code /cluster/v1/slow-calls}
      */
-    static List<Finding> diagnose(List<MemberStatus> members, JsonNode state, JsonNode hour, JsonNode slowCalls) {
+    public static List<Finding> diagnose(
+            List<MemberStatus> members, JsonNode state, JsonNode hour, JsonNode slowCalls) {
         ClusterDiagnostics checkup = new ClusterDiagnostics(members);
         checkup.checkReachability();
         checkup.checkLeader();

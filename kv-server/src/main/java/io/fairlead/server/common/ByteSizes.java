@@ -1,4 +1,4 @@
-package io.fairlead.cli.kvctl.output;
+package io.fairlead.server.common;
 
 import java.util.Locale;
 

@@ -1,11 +1,10 @@
-package io.fairlead.cli.kvctl.command;
+package io.fairlead.server.observability.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fairlead.cli.kvctl.client.MemberStatus;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.StatusResponse;
 import java.util.List;

@@ -3,37 +3,17 @@ package io.fairlead.cli.kvctl.client;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.StatusRequest;
 import io.fairlead.kv.proto.StatusResponse;
+import io.fairlead.server.observability.diagnostics.MemberStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 
-/**
- * The result of a status request to one member.
- *
- * @param name the name in the member list, or the endpoint if that list is unavailable
- * @param endpoint where the request was sent
- * @param isLearner whether the member is a non-voting learner
- * @param status the response; the default instance if the request failed
- * @param failure the reason for the failure; empty on success
- * @param millis the round-trip time
- */
-public record MemberStatus(
-        String name, String endpoint, boolean isLearner, StatusResponse status, String failure, double millis) {
+/** Requests the status of every member. */
+public final class StatusQueries {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    public boolean isReachable() {
-        return failure.isEmpty();
-    }
-
-    /** Whether the cluster has said who it is; else somebody has named its endpoint, and no more is known. */
-    public boolean isListedMember() {
-        return !name.equals(endpoint);
-    }
-
-    public boolean isLeader() {
-        return isReachable() && status.getLeader() == status.getHeader().getMemberId();
-    }
+    private StatusQueries() {}
 
     /** Asks all members that anybody knows of, at once. */
     public static List<MemberStatus> queryAll(ClusterClient client) {
@@ -64,30 +44,27 @@ public record MemberStatus(
         }
         places.sort(Comparator.comparing(MemberStatus::name));
         List<MemberStatus> started =
-                places.stream().filter(place -> !place.endpoint.isEmpty()).toList();
+                places.stream().filter(place -> !place.endpoint().isEmpty()).toList();
         Iterator<MemberStatus> answers = MembershipClient.queryInParallel(
                         started.stream()
-                                .map(place -> Endpoint.parse(place.endpoint))
+                                .map(place -> Endpoint.parse(place.endpoint()))
                                 .toList(),
                         endpoint -> query(client, endpoint))
                 .iterator();
         return places.stream()
-                .map(place -> place.endpoint.isEmpty()
-                        ? place.with(
-                                "its client URL",
-                                StatusResponse.getDefaultInstance(),
-                                "the member has never been started",
-                                0)
-                        : place.with(answers.next()))
+                .map(place -> {
+                    MemberStatus answer = place.endpoint().isEmpty()
+                            ? new MemberStatus("", "", false, place.status(), "the member has never been started", 0)
+                            : answers.next();
+                    return new MemberStatus(
+                            place.name(),
+                            place.endpoint().isEmpty() ? "its client URL" : place.endpoint(),
+                            place.isLearner(),
+                            answer.status(),
+                            answer.failure(),
+                            answer.millis());
+                })
                 .toList();
-    }
-
-    private MemberStatus with(MemberStatus answer) {
-        return with(endpoint, answer.status, answer.failure, answer.millis);
-    }
-
-    private MemberStatus with(String place, StatusResponse said, String why, double took) {
-        return new MemberStatus(name, place, isLearner, said, why, took);
     }
 
     /** The second answer counts: the first one also takes a connection, and on both sides code that has never run. */

@@ -1,0 +1,143 @@
+package io.fairlead.cli.kvctl.command;
+
+import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import io.fairlead.cli.kvctl.common.CommandException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that name one document, and the commands that need no others. */
+final class DocumentRef {
+    @Parameters(index = "0", paramLabel = "DOCUMENT", description = "The name of the document.")
+    String name = "";
+
+    @Mixin
+    Place place = new Place();
+
+    String path(String suffix) {
+        return "/documents/" + AccessApi.segment("DOCUMENT", name) + suffix + place.query();
+    }
+
+    @Override
+    public String toString() {
+        return place.describe(name);
+    }
+
+    /** The published version and the canary release, with their content. */
+    JsonNode read(ConfigApi api) {
+        return api.get(path("") + "&format=json");
+    }
+
+    JsonNode readVersion(ConfigApi api, long version) {
+        return api.get(path("/history/" + version) + "&format=json");
+    }
+
+    JsonNode canaryOf(JsonNode document) {
+        if (!document.has("gray")) {
+            throw new CommandException(CommandException.FAILED, this + " has no canary release");
+        }
+        return document.path("gray");
+    }
+
+    /** Prints the content unchanged, so that it can be redirected to a file. A terminal gets no control characters. */
+    void print(CommandContext context, @Nullable Long version, boolean isCanary) {
+        if (isCanary && version != null) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --version or --canary");
+        }
+        ConfigApi api = new ConfigApi(context);
+        JsonNode found = version != null ? readVersion(api, version) : isCanary ? canaryOf(read(api)) : read(api);
+        if (!context.options().form.equals("simple")) {
+            api.printer()
+                    .printRows(
+                            found,
+                            List.of(ConfigCommands.printableRow(
+                                    found, "version", "type", "time", "user", "comment", "content")),
+                            "version",
+                            "type",
+                            "time",
+                            "user",
+                            "comment",
+                            "content");
+        } else if (context.terminal().isStdoutTty()) {
+            found.path("content")
+                    .asText()
+                    .lines()
+                    .forEach(line -> context.terminal().println(printable(line)));
+        } else {
+            context.terminal().out().writeBytes(found.path("content").asText().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    void printHistory(ConfigApi api) {
+        JsonNode found = api.get(path("/history"));
+        api.printer()
+                .printRows(
+                        found,
+                        found.path("versions")
+                                .valueStream()
+                                .<JsonNode>map(one -> ConfigCommands.printableRow(
+                                                one, "version", "time", "user", "address", "comment")
+                                        .put(
+                                                "action",
+                                                one.has("labels")
+                                                        ? "canary for " + ruleOf(one)
+                                                        : one.path("action").asText()))
+                                .toList(),
+                        "version",
+                        "action",
+                        "time",
+                        "user",
+                        "address",
+                        "comment");
+    }
+
+    static String ruleOf(JsonNode canary) {
+        return printable(Stream.of(
+                        canary.path("labels").valueStream().map(label -> "label " + label.asText()),
+                        canary.path("addresses").valueStream().map(JsonNode::asText),
+                        Stream.of(canary.path("percent").asInt())
+                                .filter(percent -> percent > 0)
+                                .map(percent -> percent + "%"))
+                .flatMap(Function.identity())
+                .collect(Collectors.joining(" or ")));
+    }
+
+    /** Compares two versions, or the published version with a file. */
+    void printDiff(CommandContext context, @Nullable Long from, @Nullable Long to, @Nullable Path file) {
+        if (file != null && to != null) {
+            throw new CommandException(CommandException.BAD_ARGUMENTS, "use either --to or --file");
+        }
+        ConfigApi api = new ConfigApi(context);
+        String diff;
+        if (file == null) {
+            diff = api.getText(path("/diff") + (from == null ? "" : "&from=" + from) + (to == null ? "" : "&to=" + to));
+        } else {
+            JsonNode base = from == null ? read(api) : readVersion(api, from);
+            diff = diff(base, file.toString(), Publication.read(context, file, "", true));
+        }
+        api.printDiff(diff);
+    }
+
+    /** The unified diff from a version to a text; empty if no line differs. */
+    String diff(JsonNode version, String textName, String text) {
+        List<String> before = version.path("content").asText().lines().toList();
+        return String.join(
+                "\n",
+                UnifiedDiffUtils.generateUnifiedDiff(
+                        name + " (version " + version.path("version").asLong() + ")",
+                        textName,
+                        before,
+                        DiffUtils.diff(before, text.lines().toList()),
+                        3));
+    }
+}

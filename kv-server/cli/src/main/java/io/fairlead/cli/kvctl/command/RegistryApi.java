@@ -1,0 +1,199 @@
+package io.fairlead.cli.kvctl.command;
+
+import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.server.common.Json;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the routes below {@code /registry/v1} and prints services and instances. */
+final class RegistryApi {
+    static final String ROOT = "/registry/v1";
+
+    private static final int MAX_OUTPUT_LENGTH = 120;
+
+    private final AccessApi api;
+
+    /** A request to one instance. {@code done} begins the line that reports it. */
+    record Change(
+            String done,
+            String method,
+            String suffix,
+            String parameters,
+            @Nullable JsonNode body) {}
+
+    RegistryApi(CommandContext context) {
+        this.api = new AccessApi(context, ROOT);
+    }
+
+    private static String pathOf(String service) {
+        return "/services/" + AccessApi.segment("SERVICE", service);
+    }
+
+    void list(@Nullable String text, Place place, boolean isEverywhere, boolean onlyUnhealthy) {
+        JsonNode found = api.get("/summary?" + parameter("namespace", place.namespace) + parameter("q", text)
+                + (isEverywhere ? "&allNamespaces" : ""));
+        List<JsonNode> services = Stream.concat(
+                        found.path("lost")
+                                .valueStream()
+                                .map(lost ->
+                                        ((ObjectNode) lost).put("instances", 0).put("available", 0)),
+                        found.path("services").valueStream())
+                .filter(one -> place.group == null || one.path("group").asText().equals(place.group))
+                .filter(one -> !onlyUnhealthy || share(one) < 1)
+                .sorted(Comparator.comparingDouble(RegistryApi::share))
+                .map(JsonNode.class::cast)
+                .toList();
+        ObjectNode json = Json.MAPPER.createObjectNode();
+        json.putArray("services").addAll(services);
+        api.printRows(
+                json,
+                services.stream().map(RegistryApi::serviceRow).toList(),
+                "namespace",
+                "group",
+                "service",
+                "available",
+                "zones",
+                "versions",
+                "protocols");
+    }
+
+    private static double share(JsonNode service) {
+        return service.path("available").asDouble()
+                / Math.max(1, service.path("instances").asInt());
+    }
+
+    private static JsonNode serviceRow(JsonNode service) {
+        ObjectNode row = ConfigCommands.printableRow(service, "namespace", "group", "service")
+                .put(
+                        "available",
+                        service.path("available").asInt() + " of "
+                                + service.path("instances").asInt());
+        for (String field : List.of("zones", "versions", "protocols")) {
+            row.put(
+                    field,
+                    printable(service.path(field)
+                            .propertyStream()
+                            .map(Map.Entry::getKey)
+                            .filter(name -> !name.isEmpty())
+                            .collect(Collectors.joining(" "))));
+        }
+        return row;
+    }
+
+    /** A service without instances does not exist, and its name or namespace is probably misspelled. */
+    private JsonNode service(String service, Place place) {
+        JsonNode found = api.get(pathOf(service) + place.query());
+        if (found.path("instances").isEmpty()) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "the service " + place.describe(service) + " has no instances\n  run 'kvctl service list -A "
+                            + printable(service) + "' to find it");
+        }
+        return found;
+    }
+
+    void printInstances(String service, Place place) {
+        JsonNode found = service(service, place);
+        api.printRows(
+                found,
+                found.path("instances")
+                        .valueStream()
+                        .map(RegistryApi::instanceRow)
+                        .toList(),
+                "id",
+                "address",
+                "status",
+                "weight",
+                "zone",
+                "version",
+                "lastChange");
+    }
+
+    private static JsonNode instanceRow(JsonNode instance) {
+        String host = printable(instance.path("host").asText());
+        int port = instance.path(instance.path("port").asInt() > 0 ? "port" : "securePort")
+                .asInt();
+        return ConfigCommands.printableRow(instance, "id", "weight", "zone")
+                .put("address", port == 0 ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port)
+                .put("status", instance.path("effectiveStatus").asText())
+                .put("version", printable(instance.at("/metadata/version").asText()))
+                .put("lastChange", printable(instance.at("/change/why").asText()));
+    }
+
+    void printChecks(String service, Place place) {
+        ObjectNode all = Json.MAPPER.createObjectNode();
+        ArrayNode checks = all.putArray("checks");
+        for (JsonNode instance : service(service, place).path("instances")) {
+            for (JsonNode check : instance.path("checks")) {
+                checks.addObject().put("instance", instance.path("id").asText()).setAll((ObjectNode) check);
+            }
+        }
+        api.printRows(
+                all,
+                checks.valueStream().map(RegistryApi::checkRow).toList(),
+                "instance",
+                "id",
+                "kind",
+                "status",
+                "output");
+    }
+
+    private static JsonNode checkRow(JsonNode check) {
+        String output = check.path("output").asText().replaceAll("\\p{Cc}+", " ");
+        return ConfigCommands.printableRow(check, "instance", "id", "status")
+                .put("kind", check.at("/definition/kind").asText())
+                .put(
+                        "output",
+                        output.length() > MAX_OUTPUT_LENGTH ? output.substring(0, MAX_OUTPUT_LENGTH) + "..." : output);
+    }
+
+    /** Changes the instances one after the other. A misspelled ID among several changes none. */
+    void change(String service, List<String> ids, Place place, Change change) {
+        if (ids.size() > 1) {
+            ids.forEach(id -> api.get(
+                    pathOf(service) + "/instances/" + AccessApi.segment("ID", id) + place.query() + "&consistent"));
+        }
+        ObjectNode json = Json.MAPPER.createObjectNode();
+        ArrayNode results = json.putArray("instances");
+        try {
+            for (String id : new LinkedHashSet<>(ids)) {
+                JsonNode result = api.change(
+                        change.method,
+                        pathOf(service) + "/instances/" + AccessApi.segment("ID", id) + change.suffix + place.query()
+                                + change.parameters,
+                        change.body);
+                results.add(
+                        result.isObject()
+                                ? result
+                                : Json.MAPPER.createObjectNode().put("id", id));
+            }
+        } finally {
+            if (!results.isEmpty()) {
+                api.printLines(
+                        json,
+                        results.valueStream().toList(),
+                        one -> change.done + " " + printable(one.path("id").asText()) + " of " + place.describe(service)
+                                + "."
+                                + (one.has("weight")
+                                        ? " It is "
+                                                + one.path("effectiveStatus").asText() + " with weight "
+                                                + one.path("weight").asText() + "."
+                                        : ""),
+                        "id",
+                        "effectiveStatus",
+                        "weight");
+            }
+        }
+    }
+}

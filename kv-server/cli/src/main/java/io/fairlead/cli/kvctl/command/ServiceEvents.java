@@ -1,0 +1,82 @@
+package io.fairlead.cli.kvctl.command;
+
+import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
+import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.cli.kvctl.client.HttpApiClient;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The arguments and the work of {@code kvctl service events} and {@code watch}. */
+final class ServiceEvents {
+    private static final String[] COLUMNS = {"time", "event", "namespace", "service", "instance", "reason", "by"};
+
+    @Parameters(paramLabel = "SERVICE", arity = "0..1", description = "The name of the service. Default: all.")
+    @Nullable String service;
+
+    @Mixin
+    Place place = new Place();
+
+    @Option(
+            names = {"-A", "--all-namespaces"},
+            description = "The services of every namespace.")
+    boolean isEverywhere;
+
+    private String path() {
+        return "/events" + place.query() + parameter("service", service) + (isEverywhere ? "&allNamespaces" : "");
+    }
+
+    void list(CommandContext context, String since, int limit) {
+        AccessApi api = new AccessApi(context, RegistryApi.ROOT);
+        JsonNode found = api.get(path() + parameter("from", since) + "&limit=" + limit);
+        api.printRows(
+                found,
+                found.path("events")
+                        .valueStream()
+                        .filter(ServiceEvents::isShown)
+                        .map(ServiceEvents::row)
+                        .toList(),
+                COLUMNS);
+        if (found.path("events").size() == limit) {
+            context.terminal().warn("Note: only the newest " + limit + " events are shown; see --limit");
+        } else if (found.has("compactedRevision")
+                && found.path("compactedRevision").asLong() > 1) {
+            context.terminal().warn("Note: earlier events have been compacted");
+        }
+    }
+
+    void watch(CommandContext context) {
+        AccessApi api = new AccessApi(context, RegistryApi.ROOT);
+        HttpApiClient http = new HttpApiClient(context.options().clientConfig(context.terminal()));
+        long now = http.send("GET", "/cluster/v1/times", null).path("revision").asLong();
+        http.follow(RegistryApi.ROOT + path(), now, event -> {
+            if (isShown(event)) {
+                api.printRows(event, List.of(row(event)), COLUMNS);
+            }
+        });
+    }
+
+    /** A removal is preceded by a change that only records its reason. */
+    private static boolean isShown(JsonNode event) {
+        return !event.path("kind").asText().equals("changed")
+                || !event.path("why").asText().startsWith("left: ");
+    }
+
+    private static JsonNode row(JsonNode event) {
+        JsonNode instance = event.path("instance");
+        return ConfigCommands.printableRow(instance, "namespace", "service")
+                .put(
+                        "time",
+                        Instant.ofEpochSecond(event.path("atMillis").asLong() / 1000)
+                                .toString())
+                .put("event", event.path("kind").asText())
+                .put("instance", printable(instance.path("id").asText()))
+                .put("reason", printable(event.path("why").asText()))
+                .put("by", printable(instance.at("/change/by").asText()));
+    }
+}

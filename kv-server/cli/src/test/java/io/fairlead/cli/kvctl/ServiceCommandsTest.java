@@ -1,0 +1,81 @@
+package io.fairlead.cli.kvctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.TestMember;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The commands for services. */
+@Tag("extended")
+class ServiceCommandsTest {
+    private static CommandRun run(TestMember member, String command) {
+        return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port()), "", command.split(" ", -1));
+    }
+
+    private static String service(TestMember member, String command) {
+        CommandRun run = run(member, "service " + command);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out();
+    }
+
+    @Test
+    void instances_are_registered_changed_found_and_removed() throws IOException {
+        try (TestMember member = new TestMember()) {
+            service(member, "register orders 10.0.0.1:80 --id a --zone east --metadata version=2 -n prod");
+            service(member, "register orders [fd00::1]:80 --id b/1 -n prod");
+            service(member, "register cart 10.0.0.3:80");
+
+            assertThat(service(member, "drain orders a b/1 -n prod")).contains("Drained a", "Drained b/1");
+            assertThat(service(member, "list -A --unhealthy"))
+                    .contains("orders, 0 of 2")
+                    .doesNotContain("cart");
+            service(member, "undrain orders a -n prod");
+            service(member, "weight orders a --to 0.5 -n prod");
+            assertThat(service(member, "get orders -n prod"))
+                    .contains("a, 10.0.0.1:80, UP, 0.5, east, 2", "[fd00::1]:80, DRAINING");
+            assertThat(service(member, "weight orders a --reset -n prod")).contains("weight 1.0");
+            assertThat(service(member, "list -A 10.0.0.3 -w table"))
+                    .contains("cart", "AVAILABLE")
+                    .doesNotContain("orders");
+
+            service(member, "deregister orders a b/1 --reason retired -n prod");
+            assertThat(service(member, "events orders -n prod").lines().filter(line -> line.contains("retired")))
+                    .hasSize(2);
+            assertThat(service(member, "list -n prod")).contains("orders");
+            assertThat(run(member, "namespace list").out()).contains("public");
+        }
+    }
+
+    @Test
+    void a_mistake_is_named_and_stored_text_cannot_control_the_terminal() throws IOException {
+        try (TestMember member = new TestMember()) {
+            run(member, "service register cart 10.0.0.3:80 --id a --zone \u001b[2J");
+
+            assertThat(run(member, "service get cart").out()).contains("[2J").doesNotContain("\u001b");
+            assertThat(run(member, "service get cart -n prod").err())
+                    .contains("cart in namespace prod has no instances");
+            assertThat(run(member, "service register cart http://10.0.0.3").err())
+                    .contains("invalid address");
+            assertThat(run(member, "service drain cart a typo").err()).contains("typo");
+            assertThat(run(member, "service get cart").out())
+                    .as("nothing was drained")
+                    .contains("UP");
+            assertThat(run(member, "completion bash").out()).contains("undrain", "canary");
+        }
+    }
+
+    @Test
+    void a_member_is_not_removed_for_a_replacement_with_an_invalid_url() throws IOException {
+        try (TestMember member = new TestMember()) {
+            String id = run(member, "member list").out().split(",", -1)[0];
+
+            assertThat(run(member, "member replace " + id + " n2 --peer-urls 127.0.0.1:2380")
+                            .err())
+                    .contains("nothing was changed", "http://");
+            assertThat(run(member, "member list").out()).contains(id);
+        }
+    }
+}
