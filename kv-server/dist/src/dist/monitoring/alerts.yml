@@ -73,6 +73,17 @@ groups:
         annotations:
           summary: "Self-preservation keeps {{ $value | humanize }} instances registered that missed their heartbeats"
           description: Many service instances missed their heartbeats at the same time, so their expiry is suspended. Check the network between the instances and the cluster.
+      - alert: FairleadServiceUnavailable
+        # A member without a leader has outdated figures. The part after "or" is for a port that hides the names of services.
+        expr: >-
+          max by (job, service_namespace, service_group, service_name) (fairlead_registry_service_available_instances{job="fairlead"} and on (job, instance) etcd_server_has_leader == 1) == 0
+          or (min by (job) (sum by (job, instance) (fairlead_registry_services{job="fairlead",state!="available"})) > 0
+          unless on (job) fairlead_registry_service_available_instances)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ if $labels.service_name }}The service {{ $labels.service_name }} in {{ $labels.service_namespace }}{{ else }}A service{{ end }} has no available instance"
+          description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
       - alert: FairleadRefusesClients
         expr: sum by (job, instance, reason) (rate(fairlead_refused_requests_total{job="fairlead",reason=~"no_room|overloaded|no_leader"}[5m])) > 1
         for: 5m

@@ -52,3 +52,32 @@ tests:
             exp_annotations:
               summary: The store of n1 uses 90% of its quota
               description: A full store rejects writes (NOSPACE). Delete keys and compact the history, or increase --quota-backend-bytes and the free disk space.
+  - name: a service without instances is named once, whatever a member without a leader says
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_registry_service_available_instances{job="fairlead",instance="n1",service_namespace="prod",service_group="g",service_name="sms"}', values: '0x10'}
+      - {series: 'fairlead_registry_service_available_instances{job="fairlead",instance="n2",service_namespace="prod",service_group="g",service_name="sms"}', values: '8x10'}
+      - {series: 'fairlead_registry_service_available_instances{job="fairlead",instance="n1",service_namespace="prod",service_group="g",service_name="cart"}', values: '8x10'}
+      - {series: 'fairlead_registry_services{job="fairlead",instance="n1",state="lost"}', values: '1x10'}
+      - {series: 'etcd_server_has_leader{job="fairlead",instance="n1"}', values: '1x10'}
+      - {series: 'etcd_server_has_leader{job="fairlead",instance="n2"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FairleadServiceUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fairlead, service_namespace: prod, service_group: g, service_name: sms}
+            exp_annotations:
+              summary: The service sms in prod has no available instance
+              description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+  - name: a service without instances is reported also if the names are hidden
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_registry_services{job="fairlead",instance="n1",state="lost"}', values: '1x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FairleadServiceUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fairlead}
+            exp_annotations:
+              summary: A service has no available instance
+              description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.

@@ -42,6 +42,7 @@ class MonitoringTest {
         try (TestMember member = new TestMember("--backup-dir=" + directory)) {
             HttpTester http = new HttpTester(member.port());
             http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}");
+            http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");
             String measured = http.send("GET", "/metrics").body();
             assertThat(wanted)
                     .hasSizeGreaterThan(20)
