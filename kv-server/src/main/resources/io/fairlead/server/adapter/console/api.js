@@ -1,6 +1,8 @@
 // The same HTTP API that curl uses. A token is sent as a header, and never is part of an address.
 
 const TOKEN = 'fairlead.token';
+/** The console is at `ui/` below the APIs, also behind a proxy that adds a path prefix. */
+const API = new URL('..', document.baseURI).pathname.replace(/\/$/, '');
 const FIRST_PAUSE_MILLIS = 250;
 const LONGEST_PAUSE_MILLIS = 5000;
 
@@ -19,25 +21,42 @@ export function whenNobodyIsSignedIn(action) {
   askForName = action;
 }
 
-export const isSignedIn = () => sessionStorage.getItem(TOKEN) !== null;
+/** A password that a member without a quorum could not exchange for a token. It is kept in memory only. */
+let basicCredentials = null;
+
+const credentials = () => sessionStorage.getItem(TOKEN) ?? basicCredentials;
+
+export const isSignedIn = () => credentials() !== null;
+
+function forgetCredentials() {
+  sessionStorage.removeItem(TOKEN);
+  basicCredentials = null;
+}
 
 export async function signIn(name, password) {
-  sessionStorage.removeItem(TOKEN);
-  const { token } = await etcd('auth/authenticate', { name, password });
-  sessionStorage.setItem(TOKEN, token);
+  forgetCredentials();
+  try {
+    sessionStorage.setItem(TOKEN, (await etcd('auth/authenticate', { name, password })).token);
+  } catch (problem) {
+    if (problem.status < 500) {
+      throw problem;
+    }
+    basicCredentials = `Basic ${base64(bytesOf(`${name || 'token'}:${password}`))}`;
+    await request('GET', '/auth/v1/self?stale');
+  }
 }
 
 export function signOut() {
-  sessionStorage.removeItem(TOKEN);
-  askForName(true);
+  forgetCredentials();
+  location.reload();
 }
 
 /** The response of a request that succeeded. */
 export async function request(method, path, { body, headers = {}, signal } = {}) {
-  const token = sessionStorage.getItem(TOKEN);
+  const token = credentials();
   let response;
   try {
-    response = await fetch(path, {
+    response = await fetch(API + path, {
       method, body, signal, credentials: 'omit',
       // Behind a proxy that rewrites Host, this header shows the member that the page is its own.
       headers: { ...headers, 'x-fairlead-origin': location.origin, ...(token === null ? {} : { authorization: token }) },
@@ -53,8 +72,11 @@ export async function request(method, path, { body, headers = {}, signal } = {})
   }
   const problem = new Problem(response.status, messageOf(await response.text()));
   if (response.status === 401 || /user name is empty|invalid auth token/.test(problem.message)) {
-    sessionStorage.removeItem(TOKEN);
-    askForName(token !== null);
+    // A request that was sent before the user signed in again must not sign them out.
+    if (token === credentials()) {
+      forgetCredentials();
+      askForName(token !== null);
+    }
   }
   throw problem;
 }
@@ -74,62 +96,47 @@ export const json = async (method, path, options) => (await request(method, path
 export const etcd = (method, message = {}) =>
   json('POST', `/v3/${method}`, { body: JSON.stringify(message), headers: { 'content-type': 'application/json' } });
 
-/** A path of encoded parts, and a query of what is not empty. */
+/** The query that selects one namespace, or all if it is empty. */
+export const inNamespace = (namespace) => (namespace ? { namespace } : { allNamespaces: true });
+
+/** Offers a file to the user. */
+export function download(name, parts) {
+  const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(new Blob(parts)), download: name });
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+/** A path of encoded parts, and a query of what is not empty. A list repeats its parameter. */
 export function path(parts, query = {}) {
-  const some = Object.entries(query).filter(([, value]) => value !== undefined && value !== '');
+  const some = Object.entries(query).flatMap(([name, values]) => [values].flat().map((value) => [name, value]))
+    .filter(([, value]) => value !== undefined && value !== '');
   const search = new URLSearchParams(some).toString();
   return `/${parts.map(encodeURIComponent).join('/')}${search && `?${search}`}`;
 }
 
 // ------------------------------------------------------------------------------------------------ as it happens
 
-const listeners = new Set();
-let lostStreams = 0;
-
-/** Tells whether the member is reached, whenever that changes. */
-export function onConnection(listener) {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-}
-
-function countLost(change) {
-  lostStreams += change;
-  listeners.forEach((listener) => listener(lostStreams === 0));
-}
-
-/** Follows server-sent events until `signal` ends it. A lost connection is made anew, behind the last event. */
+/** Follows server-sent events until `signal` ends it. `onEvent` is also called after a reconnect, which may have missed some. */
 export async function follow(address, signal, onEvent) {
-  let last = '';
-  let pause = FIRST_PAUSE_MILLIS;
-  let isLost = false;
-  const lost = (now) => {
-    if (now !== isLost) {
-      isLost = now;
-      countLost(now ? 1 : -1);
-    }
-  };
-  while (!signal.aborted) {
+  for (let pause = FIRST_PAUSE_MILLIS, isFirst = true; !signal.aborted; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS), isFirst = false) {
     try {
-      const headers = { accept: 'text/event-stream', ...(last && { 'last-event-id': last }) };
-      const response = await request('GET', address, { headers, signal });
-      lost(false);
+      const response = await request('GET', address, { headers: { accept: 'text/event-stream' }, signal });
       pause = FIRST_PAUSE_MILLIS;
-      for await (const event of eventsOf(response.body)) {
-        last = event.id || last;
-        onEvent(event);
+      if (!isFirst) {
+        onEvent();
+      }
+      for await (const event of piecesOf(response.body, '\n\n')) {
+        if (!event.startsWith(':')) {
+          onEvent();
+        }
       }
     } catch (problem) {
-      if (problem.status > 0 && problem.status < 500 && problem.status !== 429) {
-        break;
+      if (problem.status === 403) {
+        return;
       }
     }
-    if (!signal.aborted) {
-      lost(true);
-      await new Promise((resolve) => setTimeout(resolve, pause));
-      pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
-    }
+    await new Promise((resolve) => setTimeout(resolve, pause));
   }
-  lost(false);
 }
 
 /** The pieces of a text that does not end soon, as they come. One without its separator was cut, and is none. */
@@ -140,21 +147,6 @@ export async function* piecesOf(body, separator) {
     const pieces = (text + part.value).split(separator);
     text = pieces.pop();
     yield* pieces;
-  }
-}
-
-async function* eventsOf(body) {
-  for await (const event of piecesOf(body, '\n\n')) {
-    const fields = { id: '', event: 'message', data: '' };
-    for (const line of event.split('\n')) {
-      const colon = line.indexOf(':');
-      if (colon > 0) {
-        fields[line.slice(0, colon)] = line.slice(colon + 1).trimStart();
-      }
-    }
-    if (fields.data || fields.event !== 'message') {
-      yield fields;
-    }
   }
 }
 

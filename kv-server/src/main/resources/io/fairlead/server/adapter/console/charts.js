@@ -86,7 +86,7 @@ export function Charts() {
       end();
     };
   }, []);
-  return html`<h2>${t('Last hour')}</h2>
+  return html`
     <ul class="legend">${names.map((name, i) => html`<li style=${{ color: `var(${COLOURS[i % COLOURS.length]})` }}>${name}</li>`)}</ul>
     <div class="charts">${Object.entries(FIGURES).map(([figure, { title }]) => html`<figure key=${figure}>
       <figcaption>${title()}</figcaption><div ref=${(place) => { places.current[figure] = place; }}></div></figure>`)}</div>`;

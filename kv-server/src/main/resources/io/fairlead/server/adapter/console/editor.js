@@ -1,6 +1,6 @@
-// A text with colours and marks, in a shadow of its own, where the editor's styles need no leave from the page's policy.
-import { EditorState } from '@codemirror/state';
-import { EditorView, drawSelection, highlightActiveLine, keymap, lineNumbers } from '@codemirror/view';
+// The text editor. It lives in a shadow root, where its styles need no exception in the content security policy.
+import { Compartment, EditorState } from '@codemirror/state';
+import { Decoration, EditorView, WidgetType, drawSelection, highlightActiveLine, keymap, lineNumbers } from '@codemirror/view';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { HighlightStyle, StreamLanguage, bracketMatching, syntaxHighlighting } from '@codemirror/language';
 import { lintGutter, setDiagnostics } from '@codemirror/lint';
@@ -9,6 +9,7 @@ import { properties } from '@codemirror/legacy-modes/mode/properties';
 import { toml } from '@codemirror/legacy-modes/mode/toml';
 import { yaml } from '@codemirror/legacy-modes/mode/yaml';
 import { tags } from '@lezer/highlight';
+import { MASK, secretsIn } from './secrets.js';
 
 const MODES = { yaml, json, properties, toml };
 
@@ -33,10 +34,33 @@ const THEME = EditorView.theme({
   '.cm-tooltip': { color: 'var(--text)', backgroundColor: 'var(--page)', border: '1px solid var(--line)' },
 });
 
+class Mask extends WidgetType {
+  toDOM() {
+    return Object.assign(document.createElement('span'), { textContent: MASK });
+  }
+}
+
+const MASKED = Decoration.replace({ widget: new Mask() });
+
+/** Hides secrets, except the one that is being typed. */
+function masking() {
+  let typedAt = -1;
+  return [
+    EditorState.transactionExtender.of((change) => {
+      typedAt = change.docChanged ? change.newSelection.main.head : change.selection ? -1 : typedAt;
+      return null;
+    }),
+    EditorView.decorations.compute(['doc', 'selection'], (state) => Decoration.set(secretsIn(state.doc.toString())
+      .filter(([from, to]) => typedAt < from || typedAt > to).map(([from, to]) => MASKED.range(from, to)))),
+  ];
+}
+
 /** An editor in `parent`; `onChange` hears the text whenever it has changed. */
-export function openEditor(parent, { text, type, label, onChange }) {
+export function openEditor(parent, { text, type, label, isReadOnly, showsSecrets, onChange }) {
   const root = parent.shadowRoot ?? parent.attachShadow({ mode: 'open' });
   const mode = MODES[type];
+  const lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
+  const masks = new Compartment();
   const view = new EditorView({
     root,
     parent: root,
@@ -46,15 +70,15 @@ export function openEditor(parent, { text, type, label, onChange }) {
         lineNumbers(), history(), drawSelection(), highlightActiveLine(), bracketMatching(), lintGutter(),
         keymap.of([...defaultKeymap, ...historyKeymap]),
         mode ? StreamLanguage.define(mode) : [],
-        syntaxHighlighting(COLOURS), THEME,
+        syntaxHighlighting(COLOURS), THEME, masks.of(showsSecrets ? [] : masking()), EditorState.readOnly.of(isReadOnly),
         EditorView.contentAttributes.of({ 'aria-label': label }),
-        EditorView.updateListener.of((update) => update.docChanged && onChange(update.state.doc.toString())),
+        EditorView.updateListener.of((update) => update.docChanged && onChange(update.state.doc.toJSON().join(lineBreak))),
       ],
     }),
   });
   return {
     close: () => view.destroy(),
-    replace: (next) => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: next } }),
+    showSecrets: (shows) => view.dispatch({ effects: masks.reconfigure(shows ? [] : masking()) }),
     /** Marks the place that a message such as "line 3, column 5: .." names; no message, no mark. */
     mark: (message) => {
       const [, line, column] = /line (\d+), column (\d+)/.exec(message ?? '') ?? [];

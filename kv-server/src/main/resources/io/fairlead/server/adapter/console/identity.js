@@ -1,20 +1,19 @@
-// The user of the console and what it may read, so that each page starts where that user has access.
+// The user of the console and what it may read, and write, so that pages offer only what that user can do.
 import { base64, bytesOf, endOf, fromBase64, json } from './api.js';
 
 const NO_END = 'AA==';
-const DEFAULT_NAMESPACE = 'public';
-export const INSTANCES = '@sys/registry/instances/';
-export const DOCUMENTS = '@sys/config/';
+const INSTANCES = '@sys/registry/instances/';
+const DOCUMENTS = '@sys/config/';
 
-export const loadIdentity = () => json('GET', '/auth/v1/self');
+export const loadIdentity = () => json('GET', '/auth/v1/self?stale');
 
 /** Strings of bytes compare in the order of keys. This one follows all keys, because no byte is as large. */
 const AFTER_ALL = '\u0100';
 const bound = (end) => (end === NO_END ? AFTER_ALL : atob(end));
 
-/** The readable parts of a range. All keys are in base64, as in a request of the etcd API. */
-function within({ readable }, key, end) {
-  return readable.flatMap((range) => {
+/** The parts of a range that `ranges` cover. All keys are in base64, as in a request of the etcd API. */
+function within(ranges, key, end) {
+  return ranges.flatMap((range) => {
     const part = {
       key: atob(range.key) > atob(key) ? range.key : key,
       range_end: bound(range.rangeEnd) < bound(end) ? range.rangeEnd : end,
@@ -28,13 +27,25 @@ function within({ readable }, key, end) {
  * anonymous role, which is not known here.
  */
 export const readableParts = (identity, key, end) =>
-  (identity.anonymous ? [{ key, range_end: end }] : within(identity, key, end));
+  (identity.anonymous ? [{ key, range_end: end }] : within(identity.readable, key, end));
 
-/** The namespaces in which the user has a grant, below `INSTANCES` or `DOCUMENTS`. The first is the one to start with. */
-export function namespacesOf(identity, root) {
-  const below = (prefix) => within(identity, base64(bytesOf(prefix)), base64(endOf(bytesOf(prefix))));
-  const names = below(root).map(({ key }) => new TextDecoder().decode(fromBase64(key)).slice(root.length).split('/')[0])
-    .filter(Boolean).map((name) => name.replaceAll('%2F', '/').replaceAll('%25', '%'));
-  const startsWithDefault = names.length === 0 || below(`${root}${DEFAULT_NAMESPACE}/`).length > 0;
-  return [...new Set(startsWithDefault ? [DEFAULT_NAMESPACE, ...names] : names)];
+const below = (ranges, prefix) => within(ranges, base64(bytesOf(prefix)), base64(endOf(bytesOf(prefix))));
+
+const keyOf = (...names) => names.map((name) => name.replaceAll('%', '%25').replaceAll('/', '%2F')).join('/');
+
+/** The namespaces in which the user has a grant, even if they are still empty. */
+export const grantedNamespaces = (identity) => [INSTANCES, DOCUMENTS].flatMap((root) => below(identity.readable, root)
+  .map(({ key }) => new TextDecoder().decode(fromBase64(key)).slice(root.length).split('/')).filter((names) => names.length > 1)
+  .map(([name]) => name.replaceAll('%2F', '/').replaceAll('%25', '%')));
+
+export const mayChangeService = (identity, { namespace, group, name }) =>
+  below(identity.writable, `${INSTANCES}${keyOf(namespace, group, name.toLowerCase())}/`).length > 0;
+
+export function mayChangeDocument(identity, { namespace, group, name }) {
+  const key = DOCUMENTS + keyOf(namespace, 'doc', group, name);
+  return within(identity.writable, base64(bytesOf(key)), base64(bytesOf(`${key}\0`))).length > 0;
 }
+
+/** Whether the user may publish anything in a namespace, or in any if it is empty. */
+export const mayPublishIn = (identity, namespace) =>
+  below(identity.writable, namespace ? `${DOCUMENTS}${keyOf(namespace)}/doc/` : DOCUMENTS).length > 0;

@@ -2,6 +2,7 @@
 import { html, useState } from 'htm/preact';
 import { base64, bytesOf, endOf, etcd, fromBase64, textOf } from './api.js';
 import { readableParts } from './identity.js';
+import { link, useUnsavedWarning } from './route.js';
 import { number, size, t } from './text.js';
 import { Badge, Dialog, Empty, Failure, Field, Table, useData, useEvery } from './parts.js';
 
@@ -12,7 +13,7 @@ const MOST_VERSIONS = 20;
 const PERIOD_MILLIS = 2000;
 
 /** Keys may be any bytes: in an address they are in base64, in a page they are text where that is possible. */
-const linkTo = (kind, key, revision = '') => `#/keys/${kind}/${encodeURIComponent(base64(key))}/${revision}`;
+const linkTo = (kind, key, revision = '') => link(['keys', kind, base64(key), revision]);
 
 function shown(bytes) {
   return textOf(bytes) ?? [...bytes].map((byte) =>
@@ -62,8 +63,8 @@ function Crumbs({ name, revision }) {
     ${ends.map((end, i) => html` <a href=${linkTo('below', name.slice(0, end), revision)}>${shown(name.slice(i ? ends[i - 1] : 0, end))}</a>`)}</p>`;
 }
 
-const AsOf = ({ revision, link }) => html`<label class="inline">${t('As of revision')}
-  <input type="number" min="1" placeholder=${t('latest')} defaultValue=${revision} onChange=${(event) => { location.hash = link(event.target.value); }} /></label>`;
+const AsOf = ({ revision, linkAt }) => html`<label class="inline">${t('As of revision')}
+  <input type="number" min="1" placeholder=${t('latest')} defaultValue=${revision} onChange=${(event) => { location.hash = linkAt(event.target.value); }} /></label>`;
 
 function Folder({ prefix, revision, identity }) {
   const [isNew, setNew] = useState(false);
@@ -72,15 +73,17 @@ function Folder({ prefix, revision, identity }) {
     ${prefix.length > 0 && html`<${Crumbs} name=${prefix} revision=${revision} />`}
     <div class="top">
       <h1>${prefix.length > 0 ? shown(prefix) : t('Keys')}</h1>
+      <input class="search" type="search" placeholder=${t('Go to a key or prefix')} aria-label=${t('Go to a key or prefix')}
+        onChange=${(event) => { location.hash = linkTo('below', bytesOf(event.target.value), revision); }} />
       <span class="space"></span>
-      ${identity.root && html`<a href="#/keys/leases">${t('Leases')}</a>`}
-      <${AsOf} revision=${revision} link=${(next) => linkTo('below', prefix, next)} />
+      ${identity.root && html`<a href=${link(['keys', 'leases'])}>${t('Leases')}</a>`}
+      <${AsOf} revision=${revision} linkAt=${(next) => linkTo('below', prefix, next)} />
       <button class="primary" onClick=${() => setNew(true)}>${t('New key')}</button>
     </div>
     <${Failure} problem=${problem} />
     ${data && html`<${Table} headings=${[t('Key'), t('Version'), t('Revision')]} items=${data} empty=${t('No keys found.')}
       row=${({ key, isFolder, version, revision: changed }) => html`<tr key=${base64(key)}><td>
-        <a class=${isFolder ? 'folder' : ''} href=${linkTo(isFolder ? 'below' : 'key', key, revision)}>${shown(key.slice(prefix.length))}</a>
+        <a class=${isFolder ? 'folder' : ''} href=${linkTo(isFolder ? 'below' : 'key', key, revision)}>${shown(key.slice(prefix.lastIndexOf(SLASH) + 1))}</a>
       </td><td>${version}</td><td>${changed}</td></tr>`} />
       ${data.length >= MOST && html`<p class="summary">${t('Only the first {0} are shown.', number(data.length))}</p>`}`}
     ${isNew && html`<${Dialog} title=${t('New key')} action=${t('Continue')} onClose=${() => setNew(false)}
@@ -140,6 +143,7 @@ function Key({ name, revision }) {
   const [isLeaving, setLeaving] = useState(false);
   const now = versions?.[0];
   const value = fromBase64(now?.value);
+  useUnsavedWarning(draft !== undefined && draft !== (textOf(value) ?? ''));
   const save = async () => {
     const key = base64(name);
     const { succeeded } = await etcd('kv/txn', {
@@ -157,9 +161,9 @@ function Key({ name, revision }) {
     <div class="top">
       <h1>${shown(name)}</h1>
       ${now && html`<${Badge} kind="plain">${t('version {0}', now.version)}<//> <${Badge} kind="plain">${size(value.length)}<//>`}
-      ${now?.lease && html`<a href="#/keys/leases/${now.lease}">${t('attached to lease {0}', hexOf(now.lease))}</a>`}
+      ${now?.lease && html`<a href=${link(['keys', 'leases', now.lease])}>${t('attached to lease {0}', hexOf(now.lease))}</a>`}
       <span class="space"></span>
-      <${AsOf} revision=${revision} link=${(next) => linkTo('key', name, next)} />
+      <${AsOf} revision=${revision} linkAt=${(next) => linkTo('key', name, next)} />
       ${!revision && versions && html`
         <button onClick=${() => setDraft(textOf(value) ?? '')}>${now ? t('Edit') : t('Create')}</button>
         ${now && html`<button class="danger" onClick=${() => setLeaving(true)}>${t('Delete')}</button>`}`}
@@ -185,11 +189,11 @@ const hexOf = (lease) => BigInt.asUintN(64, BigInt(lease)).toString(16);
 function Leases() {
   const { data, problem } = useData(async () => (await etcd('lease/leases')).leases ?? [], []);
   return html`
-    <p class="crumbs"><a href="#/keys">${t('Keys')}</a></p>
+    <p class="crumbs"><a href=${link(['keys'])}>${t('Keys')}</a></p>
     <div class="top"><h1>${t('Leases')}</h1></div>
     <${Failure} problem=${problem} />
     ${data && html`<${Table} headings=${[t('Lease')]} items=${data} empty=${t('There are no leases.')}
-      row=${({ ID }) => html`<tr key=${ID}><td><a href="#/keys/leases/${ID}">${hexOf(ID)}</a></td></tr>`} />`}`;
+      row=${({ ID }) => html`<tr key=${ID}><td><a href=${link(['keys', 'leases', ID])}>${hexOf(ID)}</a></td></tr>`} />`}`;
 }
 
 /** How long a lease still lives, and what goes with it. */
@@ -199,7 +203,7 @@ function Lease({ id }) {
   useEvery(PERIOD_MILLIS, reload);
   const isAlive = Number(data?.TTL) > 0;
   return html`
-    <p class="crumbs"><a href="#/keys/leases">${t('Leases')}</a></p>
+    <p class="crumbs"><a href=${link(['keys', 'leases'])}>${t('Leases')}</a></p>
     <div class="top"><h1>${t('Lease {0}', hexOf(id))}</h1><span class="space"></span>
       ${isAlive && html`<button class="danger" onClick=${() => setLeaving(true)}>${t('Revoke')}</button>`}</div>
     <${Failure} problem=${problem} />

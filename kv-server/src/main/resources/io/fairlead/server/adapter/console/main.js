@@ -1,26 +1,26 @@
-// The frame around the pages: where one is, who one is, and whether the member is reached.
+// The frame around the pages: navigation, the namespace, the user, and the banner.
 import { html, render, useEffect, useState } from 'htm/preact';
-import { isSignedIn, onConnection, signIn, signOut, whenNobodyIsSignedIn } from './api.js';
+import { isSignedIn, json, signIn, signOut, whenNobodyIsSignedIn } from './api.js';
+import { grantedNamespaces, loadIdentity } from './identity.js';
+import { Choice, Dialog, Failure, Field, sortedBy, useData, useEvery } from './parts.js';
+import { chooseNamespace, here, link, onNavigation } from './route.js';
+import { Banner, useClusterState } from './status.js';
 import { language, languages, setLanguage, t } from './text.js';
-import { loadIdentity } from './identity.js';
-import { Failure, Field, useData } from './parts.js';
 
-/** Each page is loaded when somebody goes there. */
+const NAMESPACES_PERIOD_MILLIS = 15_000;
+
+/** Each page is loaded when it is opened. One with `below` is reached from that page, and not from the navigation. */
 const PAGES = {
+  overview: { title: () => t('Overview'), load: () => import('./overview.js') },
   services: { title: () => t('Services'), load: () => import('./services.js') },
   config: { title: () => t('Configuration'), load: () => import('./config.js') },
-  keys: { title: () => t('Keys'), load: () => import('./keys.js') },
+  compare: { title: () => t('Compare namespaces'), load: () => import('./compare.js'), below: 'config' },
   history: { title: () => t('History'), load: () => import('./history.js') },
-  cluster: { title: () => t('Cluster'), load: () => import('./cluster.js') },
-  users: { title: () => t('Users'), load: () => import('./users.js') },
+  keys: { title: () => t('Keys'), load: () => import('./keys.js'), isGlobal: true },
+  cluster: { title: () => t('Cluster'), load: () => import('./cluster.js'), isGlobal: true },
+  users: { title: () => t('Access'), load: () => import('./users.js'), isGlobal: true },
 };
-const FIRST = 'services';
-
-/** The address behind the #: a page, and what it is about, each part encoded. */
-function place() {
-  const [name, ...parts] = location.hash.replace(/^#\/?/, '').split('/').map(decodeURIComponent);
-  return PAGES[name] ? { name, parts } : { name: FIRST, parts: [] };
-}
+const FIRST = 'overview';
 
 /** `onSkip` is set if callers without credentials have a role. */
 function SignIn({ onDone, onSkip }) {
@@ -36,7 +36,7 @@ function SignIn({ onDone, onSkip }) {
     }
   };
   return html`<main class="sign-in"><form onSubmit=${submit}>
-    <img src="/ui/icon.svg" alt="" width="40" height="40" />
+    <img src="./icon.svg" alt="" width="40" height="40" />
     <h1>Fairlead</h1>
     <${Field} label=${t('Name')} name="name" autocomplete="username" autofocus />
     <${Field} label=${t('Password')} name="password" type="password" autocomplete="current-password"
@@ -47,59 +47,74 @@ function SignIn({ onDone, onSkip }) {
   </form></main>`;
 }
 
-function Frame() {
-  const [here, setHere] = useState(place());
+/** The namespaces with services, documents or a grant. One list may be refused or unavailable while the other is not. */
+async function loadNamespaces(identity) {
+  const [registry, config] = await Promise.allSettled([json('GET', '/registry/v1/namespaces'), json('GET', '/config/v1/namespaces?stale')]);
+  return [...registry.value?.namespaces.map(({ namespace }) => namespace) ?? [], ...config.value?.namespaces ?? [],
+    ...grantedNamespaces(identity), ...identity.root ? ['public'] : []];
+}
+
+function Pages({ place, identity, isActive, onSignIn }) {
+  const name = PAGES[place.page] ? place.page : FIRST;
   const [page, setPage] = useState();
-  const [isReached, setReached] = useState(true);
+  const cluster = useClusterState(isActive);
+  const { data: known = [], reload } = useData(() => loadNamespaces(identity), [name, place.namespace]);
+  useEvery(NAMESPACES_PERIOD_MILLIS, () => isActive && reload());
+  useEffect(() => {
+    let isWanted = true;
+    PAGES[name].load().then((module) => isWanted && setPage({ name, view: module.default }));
+    document.title = [PAGES[name].title(), !PAGES[name].isGlobal && place.namespace, 'Fairlead'].filter(Boolean).join(' · ');
+    return () => { isWanted = false; };
+  }, [name, place.namespace]);
+  const namespaces = sortedBy([...new Set([...known, place.namespace].filter(Boolean))], String);
+  return html`<div class="frame" hidden=${!isActive}>
+    <header>
+      <a class="brand" href=${link([FIRST])}><img src="./icon.svg" alt="" width="24" height="24" />Fairlead</a>
+      <${Choice} inline label=${t('Namespace')} value=${place.namespace} onChange=${chooseNamespace}
+        options=${[['', t('All namespaces')], ...namespaces.map((one) => [one, one])]} />
+      <span class="space"></span>
+      ${identity.user && !identity.anonymous && html`<span class="user">${t('Signed in as {0}', identity.user)}</span>`}
+      ${isSignedIn() && html`<button class="quiet" onClick=${signOut}>${t('Sign out')}</button>`}
+      ${identity.anonymous && html`<button class="quiet" onClick=${onSignIn}>${t('Sign in')}</button>`}
+      <select aria-label=${t('Language')} value=${language()} onChange=${(event) => setLanguage(event.target.value)}>
+        ${Object.entries(languages).map(([id, text]) => html`<option value=${id}>${text}</option>`)}
+      </select>
+    </header>
+    <nav aria-label=${t('Main navigation')}>${Object.entries(PAGES).filter(([, { below }]) => !below).map(([id, { title }]) =>
+      html`<a href=${link([id])} aria-current=${id === (PAGES[name].below ?? name) ? 'page' : undefined}>${title()}</a>`)}</nav>
+    <div class="content">
+      <${Banner} cluster=${cluster} identity=${identity} />
+      <main>${page?.name === name && html`<${page.view} key=${`${name}/${place.namespace}`} ...${place} identity=${identity}
+        namespaces=${namespaces} cluster=${cluster} />`}</main>
+    </div>
+  </div>`;
+}
+
+function Frame() {
+  const [place, setPlace] = useState(here());
+  const [leaving, setLeaving] = useState();
   const [needsName, setNeedsName] = useState(false);
   const [isGuest, setGuest] = useState(false);
   // Grants can change while the console is open, so each page loads the identity again.
-  const { data: identity, problem, reload } = useData(loadIdentity, [here.name]);
-
-  useEffect(() => {
-    const move = () => setHere(place());
-    addEventListener('hashchange', move);
-    return onConnection(setReached);
-  }, []);
+  const { data: identity, problem, reload } = useData(loadIdentity, [place.page]);
+  useEffect(() => onNavigation(FIRST, setPlace, (leave) => setLeaving({ leave })), []);
   // A guest has declined to sign in, so a refused request shows its error on the page.
-  whenNobodyIsSignedIn((hadToken) => {
-    if (hadToken || !isGuest) {
-      setNeedsName(true);
-    }
-    if (hadToken) {
-      reload();
-    }
-  });
-  useEffect(() => {
-    let isWanted = true;
-    PAGES[here.name].load().then((module) => isWanted && setPage({ name: here.name, view: module.default }));
-    document.title = `${PAGES[here.name].title()} · Fairlead`;
-    return () => { isWanted = false; };
-  }, [here.name]);
+  whenNobodyIsSignedIn((hadToken) => (hadToken || !isGuest) && setNeedsName(true));
 
-  if (needsName || (identity?.anonymous && !isGuest)) {
-    const enter = async (asGuest) => {
-      await reload();
-      setGuest(asGuest);
-      setNeedsName(false);
-    };
-    return html`<${SignIn} onDone=${() => enter(false)} onSkip=${identity?.anonymous && !problem && (() => enter(true))} />`;
-  }
+  const asksForName = needsName || (identity?.anonymous && !isGuest);
+  const enter = async (asGuest) => {
+    await reload();
+    setGuest(asGuest);
+    setNeedsName(false);
+  };
+  // The pages stay while the user signs in again, so an expired token loses no unsaved text.
   return html`
-    <header>
-      <a class="brand" href="#/services"><img src="/ui/icon.svg" alt="" width="24" height="24" />Fairlead</a>
-      <nav aria-label=${t('Main navigation')}>${Object.entries(PAGES).map(([name, { title }]) =>
-        html`<a href="#/${name}" aria-current=${here.name === name ? 'page' : undefined}>${title()}</a>`)}</nav>
-      <select aria-label=${t('Language')} value=${language()} onChange=${(event) => setLanguage(event.target.value)}>
-        ${Object.entries(languages).map(([id, name]) => html`<option value=${id}>${name}</option>`)}
-      </select>
-      ${isSignedIn() && html`<button class="quiet" onClick=${signOut}>${t('Sign out')}</button>`}
-      ${identity?.anonymous && html`<button class="quiet" onClick=${() => setGuest(false)}>${t('Sign in')}</button>`}
-    </header>
-    ${!isReached && html`<p class="lost" role="status">${t('Connection lost. This page may be out of date. Reconnecting…')}</p>`}
-    <main>${identity
-      ? page?.name === here.name && html`<${page.view} parts=${here.parts} identity=${identity} />`
-      : html`<${Failure} problem=${problem} />`}</main>`;
+    ${asksForName && html`<${SignIn} onDone=${() => enter(false)} onSkip=${identity?.anonymous && !problem && (() => enter(true))} />`}
+    ${identity
+      ? html`<${Pages} key=${identity.user} place=${place} identity=${identity} isActive=${!asksForName} onSignIn=${() => setGuest(false)} />`
+      : !asksForName && html`<main><${Failure} problem=${problem} /></main>`}
+    ${leaving && html`<${Dialog} title=${t('Discard unsaved changes?')} action=${t('Discard changes')} isDangerous onDone=${leaving.leave}
+      onClose=${() => setLeaving()}><p>${t('Your changes are lost if you leave this page.')}</p><//>`}`;
 }
 
 render(html`<${Frame} />`, document.getElementById('app'));

@@ -1,7 +1,7 @@
 // What the pages are made of.
 import { html, useCallback, useEffect, useRef, useState } from 'htm/preact';
 import { Problem, follow } from './api.js';
-import { ago, moment, t } from './text.js';
+import { ago, moment, number, reason, t } from './text.js';
 
 /** How many rows are shown before somebody asks for more: a table of thousands takes long to draw and nobody reads it. */
 const ROWS = 100;
@@ -9,37 +9,32 @@ const ROWS = 100;
 /** What went wrong, in words. */
 export const wordsOf = (problem) =>
   problem instanceof Problem
-    ? problem.status === 0 ? t('The server is not responding.') : problem.message
-    : String(problem);
+    ? problem.status === 0 ? t('The server is not responding.') : reason(problem.message)
+    : problem.message ?? String(problem);
 
 /**
- * What `load` brings, loaded again whenever `inputs` change or `reload` is called; what was there stays until then.
- * An answer that comes behind a later one is dropped.
+ * The result of `load`, which is loaded again when `inputs` change or `reload` is called. The previous result stays until
+ * then. A response that arrives after that of a later request is dropped.
  */
 export function useData(load, inputs) {
   const [state, setState] = useState({});
-  const newest = useRef(0);
+  const turns = useRef({ started: 0, shown: 0 }).current;
   const reload = useCallback(async () => {
-    const turn = ++newest.current;
-    try {
-      const data = await load();
-      if (turn === newest.current) {
-        setState({ data });
-      }
-    } catch (problem) {
-      if (turn === newest.current) {
-        setState((before) => ({ ...before, problem }));
-      }
+    const turn = ++turns.started;
+    const next = await (async () => load())().then((data) => () => ({ data }), (problem) => (before) => ({ ...before, problem }));
+    if (turn > turns.shown) {
+      turns.shown = turn;
+      setState(next);
     }
   }, inputs);
   useEffect(() => {
     reload();
-    return () => newest.current++;
+    return () => { turns.shown = turns.started; };
   }, [reload]);
   return { ...state, reload };
 }
 
-/** Calls `action` soon behind each event of a stream, once for those that come together. */
+/** Calls `action` shortly after each event of a stream, once for those that arrive together. */
 export function useEvents(address, action) {
   const newest = useRef(action);
   newest.current = action;
@@ -59,7 +54,7 @@ export function useEvents(address, action) {
   }, [address]);
 }
 
-/** Calls `action` again and again, as long as the page is there, and never before it is done with the last time. */
+/** Calls `action` periodically while the page is visible, each time after the previous call has finished. */
 export function useEvery(millis, action) {
   const newest = useRef(action);
   newest.current = action;
@@ -68,7 +63,9 @@ export function useEvery(millis, action) {
     let timer;
     const wait = () => { timer = isWanted && setTimeout(turn, millis); };
     const turn = async () => {
-      await newest.current();
+      if (!document.hidden) {
+        await newest.current();
+      }
       wait();
     };
     wait();
@@ -94,28 +91,79 @@ export function Search({ value, onInput, label }) {
     onInput=${(event) => onInput(event.target.value)} />`;
 }
 
-/** A field for a namespace, which suggests those that are `known`. */
-export const Namespace = ({ value, known, onChange }) => html`<label class="inline">${t('Namespace')}
-  <input defaultValue=${value} list="namespaces" onChange=${(event) => onChange(event.target.value || known[0])} /></label>
-  <datalist id="namespaces">${known.map((name) => html`<option value=${name} />`)}</datalist>`;
+/** A list to choose from. `options` are pairs of a value and its text. */
+export const Choice = ({ label, options, onChange, inline, ...select }) => html`<label class=${inline ? 'inline' : 'field'}><span>${label}</span>
+  <select ...${select} onChange=${(event) => onChange?.(event.target.value)}>
+    ${options.map(([value, text]) => html`<option key=${value} value=${value}>${text}</option>`)}</select></label>`;
 
-/** Rows under headings; a row is made by `row` when it is shown. */
-export function Table({ headings, items, row, empty }) {
-  const [shown, setShown] = useState(ROWS);
+export const Check = ({ label, type = 'checkbox', ...input }) => html`<label class="check"><input type=${type} ...${input} /> ${label}</label>`;
+
+/** Buttons of which one is pressed. `options` are a value, its text and a count. */
+export const Tabs = ({ label, options, value, onChange }) => html`<div class="tabs" role="group" aria-label=${label}>
+  ${options.map(([id, text, count]) => html`<button key=${id} type="button" aria-pressed=${id === value} onClick=${() => onChange(id)}>
+    ${text}${count !== undefined && html` <span class="count">${number(count)}</span>`}</button>`)}</div>`;
+
+export const Card = ({ title, more, children }) => html`<section class="card">
+  ${title && html`<div class="top"><h2>${title}</h2><span class="space"></span>${more}</div>`}${children}</section>`;
+
+/** Says where a service or document is, so that two environments never look the same. */
+export const Place = ({ namespace, group }) => html`<span class="place">${t('Namespace')} <b>${namespace}</b>
+  ${group && group !== DEFAULT_GROUP && html`${' '}· ${t('Group')} <b>${group}</b>`}</span>`;
+
+export const DEFAULT_GROUP = 'DEFAULT_GROUP';
+
+const compare = (a, b) => (typeof a === 'string' ? a.localeCompare(b, undefined, { numeric: true }) : a - b);
+
+export const sortedBy = (items, ...keys) =>
+  items.toSorted((a, b) => keys.reduce((order, key) => order || compare(key(a), key(b)), 0));
+
+/**
+ * Rows under headings; a row is made by `row` when it is shown. A heading is a text, `{ title, by }` to sort by it, or
+ * `{ control }`; one that is false is left out. On a phone, each row is a card, and its cells are labeled with the headings.
+ */
+export function Table({ headings, items, row, empty, rows = ROWS }) {
+  const [shown, setShown] = useState(rows);
+  const [order, setOrder] = useState({});
   if (items.length === 0) {
     return html`<${Empty}>${empty}<//>`;
   }
+  const columns = headings.filter((one) => one !== false).map((one) => (typeof one === 'string' ? { title: one } : one));
+  const by = columns.find(({ title }) => title && title === order.title)?.by;
+  const sorted = by ? sortedBy(items, by) : items;
+  const labels = Object.fromEntries(columns.map(({ title = '' }, i) => [`--label${i + 1}`, JSON.stringify(title)]));
+  const heading = ({ title, by: key, control }) => html`<th scope="col"
+    aria-sort=${key && title === order.title ? (order.isReversed ? 'descending' : 'ascending') : undefined}>${control ?? (key
+      ? html`<button class="sort" onClick=${() => setOrder({ title, isReversed: title === order.title && !order.isReversed })}>${title}</button>`
+      : title || html`<span class="unseen">${t('Actions')}</span>`)}</th>`;
   return html`
-    <div class="scroll"><table>
-      <thead><tr>${headings.map((heading) => html`<th scope="col">${heading}</th>`)}</tr></thead>
-      <tbody>${items.slice(0, shown).map(row)}</tbody>
+    <div class="scroll"><table style=${labels}>
+      <thead><tr>${columns.map(heading)}</tr></thead>
+      <tbody>${(by && order.isReversed ? sorted.toReversed() : sorted).slice(0, shown).map(row)}</tbody>
     </table></div>
-    ${items.length > shown && html`<button class="more" onClick=${() => setShown(shown + 5 * ROWS)}>
-      ${t('Show more ({0} of {1} shown)', shown, items.length)}</button>`}`;
+    ${items.length > shown && html`<button class="more" type="button" onClick=${() => setShown(shown + 5 * rows)}>
+      ${t('Show more ({0} of {1} shown)', number(shown), number(items.length))}</button>`}`;
 }
 
-/** Asks before something is done; `children` say what it will do. */
-export function Dialog({ title, action, isDangerous, onDone, onClose, children }) {
+/** The rows that are ticked, by their IDs. Only those of `ids` count, so a filter never hides what an action affects. */
+export function useSelection(ids) {
+  const [ticked, setTicked] = useState(new Set());
+  const selected = ids.filter((id) => ticked.has(id));
+  const box = (label, isChecked, next) =>
+    html`<input type="checkbox" aria-label=${label} checked=${isChecked} onChange=${() => setTicked(next())} />`;
+  return {
+    selected,
+    clear: () => setTicked(new Set()),
+    heading: { control: box(t('Select all'), ids.length > 0 && selected.length === ids.length, () => new Set(selected.length === ids.length ? [] : ids)) },
+    cell: (id, name = id) => html`<td class="tick">${box(t('Select {0}', name), ticked.has(id),
+      () => new Set(ticked.has(id) ? selected.filter((other) => other !== id) : [...selected, id]))}</td>`,
+  };
+}
+
+/**
+ * Asks before something is done; `children` say what it will do, and `place` names its namespace. Without `action`, it only
+ * shows something. It stays open if `onDone` fails or returns `KEEP_OPEN`.
+ */
+export function Dialog({ title, place, action, isDangerous, isDisabled, isWide, onDone, onClose, children }) {
   const dialog = useRef();
   const [problem, setProblem] = useState();
   const [isBusy, setBusy] = useState(false);
@@ -123,26 +171,31 @@ export function Dialog({ title, action, isDangerous, onDone, onClose, children }
   const act = async (event) => {
     event.preventDefault();
     setBusy(true);
+    setProblem();
     try {
-      await onDone(Object.fromEntries(new FormData(event.target)));
-      onClose();
+      if (await onDone(Object.fromEntries(new FormData(event.target))) !== KEEP_OPEN) {
+        onClose();
+      }
     } catch (failure) {
       setProblem(failure);
-      setBusy(false);
     }
+    setBusy(false);
   };
-  return html`<dialog ref=${dialog} onClose=${onClose} aria-label=${title}>
+  return html`<dialog ref=${dialog} class=${isWide ? 'wide' : ''} onClose=${onClose} aria-label=${title}>
     <form onSubmit=${act}>
       <h2>${title}</h2>
+      ${place && html`<p><${Place} ...${place} /></p>`}
       ${children}
       <${Failure} problem=${problem} />
       <div class="buttons">
-        <button type="button" onClick=${() => dialog.current.close()}>${t('Cancel')}</button>
-        <button class=${isDangerous ? 'danger' : 'primary'} disabled=${isBusy}>${action}</button>
+        <button type="button" onClick=${() => dialog.current.close()}>${action ? t('Cancel') : t('Close')}</button>
+        ${action && html`<button class=${isDangerous ? 'primary danger' : 'primary'} disabled=${isBusy || isDisabled}>${action}</button>`}
       </div>
     </form>
   </dialog>`;
 }
+
+export const KEEP_OPEN = Symbol('keep the dialog open');
 
 /**
  * A field with its name, and what else is to be known. It begins with its `defaultValue`: a `value` would replace what is being
@@ -152,7 +205,12 @@ export const Field = ({ label, hint, ...input }) => html`<div class="field">
   <label><span>${label}</span><input ...${input} aria-describedby=${hint && `about-${input.name}`} /></label>
   ${hint && html`<small id=${`about-${input.name}`}>${hint}</small>`}</div>`;
 
-/** Lines that were taken out, and that came. */
-export const Difference = ({ parts }) => html`<pre class="difference">${parts.map((part) =>
-  part.value.split('\n').slice(0, part.value.endsWith('\n') ? -1 : undefined).map((line) =>
-    html`<span class=${part.added ? 'added' : part.removed ? 'removed' : ''}>${part.added ? '+' : part.removed ? '-' : ' '} ${line}${'\n'}</span>`))}</pre>`;
+/** A value that follows `value` when it has not changed for a moment, for requests while somebody types. */
+export function useSettled(value, millis = 300) {
+  const [settled, setSettled] = useState(value);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(value), millis);
+    return () => clearTimeout(timer);
+  }, [value]);
+  return settled;
+}

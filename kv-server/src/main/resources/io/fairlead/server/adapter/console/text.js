@@ -1,8 +1,6 @@
 // Words, times and sizes for people. The code speaks English; the other languages are tables of its sentences.
-import chinese from './chinese.js';
 
 const LANGUAGE = 'fairlead.language';
-const TABLES = { en: {}, zh: chinese };
 
 export const languages = { en: 'English', zh: '中文' };
 
@@ -14,9 +12,30 @@ export function setLanguage(name) {
   location.reload();
 }
 
-/** A sentence in the reader's language; `{0}` and so on stand for what is said with it. */
-export const t = (sentence, ...values) =>
-  (TABLES[language()][sentence] ?? sentence).replace(/\{(\d)}/g, (_, place) => values[place]);
+const { sentences = {}, reasons = {} } = language() === 'zh' ? await import('./chinese.js') : {};
+
+const filled = (template, values) => template.replace(/\{(\d)}/g, (_, place) => values[place]);
+
+/** A sentence in the reader's language; `{0}` and so on stand for its values. */
+export const t = (sentence, ...values) => filled(sentences[sentence] ?? sentence, values);
+
+/** Longer texts are the output of other programs. */
+const MAX_REASON_LENGTH = 400;
+
+const PATTERNS = Object.entries(reasons).map(([english, translation]) => [
+  new RegExp(`^${english.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(/\{\d}/g, '(.+?)')}$`), translation]);
+
+/** A reason, finding or error of the server in the reader's language. What people or other programs wrote stays as it is. */
+export function reason(text = '') {
+  for (const [pattern, translation] of text.length > MAX_REASON_LENGTH ? [] : PATTERNS) {
+    const match = pattern.exec(text);
+    if (match) {
+      // Only a value after a colon is a reason itself. Others are names, which must stay as they are.
+      return filled(translation, match.slice(1).map((value) => (text.includes(`: ${value}`) ? reason(value) : value)));
+    }
+  }
+  return text;
+}
 
 const UNITS = [['day', 86400], ['hour', 3600], ['minute', 60], ['second', 1]];
 

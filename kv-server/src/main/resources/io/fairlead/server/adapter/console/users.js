@@ -1,14 +1,12 @@
 // Users, roles and their grants, API tokens and anonymous roles.
 import { html, useState } from 'htm/preact';
-import { base64, bytesOf, endOf, etcd, json, path, request } from './api.js';
+import { Confirm, CreateToken, GrantPermission, GrantRole, NewRole, NewUser, SetAnonymousRole, SetPassword, SwitchAuthentication, auth } from './access-changes.js';
+import { base64, bytesOf, endOf, etcd, json, request } from './api.js';
+import { Badge, Card, Failure, Table, useData } from './parts.js';
 import { moment, t } from './text.js';
-import { Badge, Dialog, Failure, Field, Table, useData } from './parts.js';
 
-const ACTIONS = { READ: () => t('read'), WRITE: () => t('write'), READWRITE: () => t('read and write') };
-const TYPES = ['service', 'document', 'group', 'namespace', 'znode', 'consul-key', 'node'];
-const KEYS = 'etcd';
+const ACCESS = { read: () => t('read'), write: () => t('write'), readwrite: () => t('read and write') };
 
-const auth = (parts, query) => path(['auth', 'v1', ...parts], query);
 const withGrants = (roles) => Promise.all(roles.map((role) => json('GET', auth(['roles', role, 'grants']))));
 
 async function everybody() {
@@ -36,125 +34,77 @@ function rangeOf({ key, rangeEnd: end }) {
 
 const resourceOf = ({ type, namespace, group, name }) => `${type} ${[namespace, group, name].filter(Boolean).join(' / ')}`;
 
+const Revoke = ({ name, onClick }) => html`<button class="remove" aria-label=${t('Revoke {0}', name)} title=${t('Revoke {0}', name)} onClick=${onClick}>×</button>`;
+
 /** `ask` opens a dialog. Without it, the roles cannot be changed. */
 function Roles({ roles, ask }) {
-  return html`<${Table} headings=${[t('Name'), t('Permissions'), '']} items=${roles} empty=${t('There are no roles.')}
+  const permission = (role, access, text, place, run) => html`<div class="grant">
+    <${Badge} kind=${access === 'read' ? 'plain' : 'info'}>${ACCESS[access]()}<//> <code>${text}</code>
+    ${ask && html`<${Revoke} name=${text} onClick=${ask(Confirm, { title: t('Revoke {0} from {1}?', text, role), place, action: t('Revoke'), run })} />`}</div>`;
+  return html`<${Table} headings=${[t('Role'), t('Permissions'), '']} items=${roles} empty=${t('There are no roles.')}
     row=${({ role, grants, keyPermissions }) => html`<tr key=${role}>
-      <td><b>${role}</b></td>
-      <td>${role === 'root' ? t('full access') : html`
-        ${grants.map((grant) => html`<div>${ACTIONS[grant.access === 'write' ? 'READWRITE' : 'READ']()} <code>${resourceOf(grant)}</code>
-          ${ask && html` <button class="quiet" onClick=${() => ask({ kind: 'revoke', role, grant })}>${t('Revoke')}</button>`}</div>`)}
-        ${keyPermissions.map((each) => html`<div>${ACTIONS[each.access.toUpperCase()]()} <code>${rangeOf(each)}</code></div>`)}`}</td>
-      <td class="actions">${ask && role !== 'root' && html`<button onClick=${() => ask({ kind: 'permit', role })}>${t('Grant permission')}</button>`}</td></tr>`} />`;
+      <td class="first"><b>${role}</b></td>
+      <td class="whole">${role === 'root' ? t('full access') : html`
+        ${grants.map(({ access, ...grant }) => permission(role, access === 'write' ? 'readwrite' : 'read', resourceOf(grant), grant.namespace && grant,
+          () => request('DELETE', auth(['roles', role, 'grants'], grant))))}
+        ${keyPermissions.map((one) => permission(role, one.access, rangeOf(one), undefined,
+          () => etcd('auth/role/revoke', { role, key: base64(bytesOf(one.key)), range_end: base64(bytesOf(one.rangeEnd)) })))}`}</td>
+      <td class="actions">${ask && role !== 'root' && html`<button onClick=${ask(GrantPermission, { role })}>${t('Grant permission')}</button>
+        <button class="danger" onClick=${ask(Confirm, { title: t('Delete the role {0}?', role), action: t('Delete'),
+          text: t('Its users lose its permissions, and its API tokens stop working.'), run: () => etcd('auth/role/delete', { role }) })}>${t('Delete')}</button>`}</td></tr>`} />`;
 }
 
-/** Grants a resource, or a prefix of etcd's keys. */
-function Permit({ role, onChanged, onClose }) {
-  const [type, setType] = useState(TYPES[0]);
-  const grant = async ({ permType, name, namespace, group }) => {
-    if (type === KEYS) {
-      await etcd('auth/role/grant', { name: role, perm: { permType, key: base64(bytesOf(name)), range_end: base64(endOf(bytesOf(name))) } });
-    } else {
-      const access = permType === 'READ' ? 'read' : 'write';
-      await request('POST', auth(['roles', role, 'grants']),
-        { body: JSON.stringify({ type, name, namespace: namespace || undefined, group: group || undefined, access }) });
-    }
-    await onChanged();
-  };
-  const isInGroup = type === 'service' || type === 'document';
-  return html`<${Dialog} title=${t('Grant a permission to {0}', role)} action=${t('Grant')} onClose=${onClose} onDone=${grant}>
-    <label class="field"><span>${t('Resource type')}</span><select value=${type} onChange=${(event) => setType(event.target.value)}>
-      ${TYPES.map((name) => html`<option value=${name}>${name}</option>`)}<option value=${KEYS}>${t('etcd keys')}</option></select></label>
-    <label class="field"><span>${t('Permissions')}</span><select name="permType">
-      ${Object.entries(ACTIONS).filter(([id]) => id !== 'WRITE' || type === KEYS).map(([id, name]) =>
-        html`<option key=${id} value=${id}>${name()}</option>`)}</select></label>
-    ${(isInGroup || type === 'group') && html`<${Field} key="namespace" label=${t('Namespace')} name="namespace" placeholder="public" />`}
-    ${isInGroup && html`<${Field} key="group" label=${t('Group')} name="group" placeholder="DEFAULT_GROUP" />`}
-    ${type === KEYS ? html`<${Field} key="prefix" label=${t('Key prefix')} name="name" required placeholder="/orders/" />`
-      : html`<${Field} key="name" label=${t('Name')} name="name" required hint=${t('A trailing * makes the name a prefix.')} />`}
-  <//>`;
-}
-
-export default function Users({ identity }) {
-  return identity.root ? html`<${AllUsers} />` : html`<${OwnRoles} identity=${identity} />`;
+export default function Access({ identity, namespaces }) {
+  return identity.root ? html`<${Everybody} namespaces=${namespaces} />` : html`<${OwnRoles} identity=${identity} />`;
 }
 
 function OwnRoles({ identity }) {
   const { data, problem } = useData(() => withGrants(identity.roles), [JSON.stringify(identity)]);
-  return html`<h1>${t('Users')}</h1>
-    <p class="summary">${t('These are the roles of {0}. Managing users requires the root role.', identity.user)}</p>
-    <${Failure} problem=${problem} />${data && html`<${Roles} roles=${data} />`}`;
+  return html`<div class="top"><h1>${t('Access')}</h1></div>
+    <p class="summary">${t('These are the roles of {0}. Managing users and passwords requires the root role.', identity.user)}</p>
+    <${Failure} problem=${problem} />${data && html`<${Card}><${Roles} roles=${data} /><//>`}`;
 }
 
-function AllUsers() {
+function Everybody({ namespaces }) {
   const [dialog, setDialog] = useState();
   const { data, problem, reload } = useData(everybody, []);
   if (!data) {
-    return html`<h1>${t('Users')}</h1><${Failure} problem=${problem} />`;
+    return html`<div class="top"><h1>${t('Access')}</h1></div><${Failure} problem=${problem} />`;
   }
   const { isEnabled, users, roles, tokens, anonymous } = data;
-  const done = (method, message) => async (fields) => {
-    await etcd(method, message(fields));
-    await reload();
-  };
-  const remove = (parts, query) => async () => {
-    await request('DELETE', auth(parts, query));
-    await reload();
-  };
-  const close = () => setDialog();
-  const hasRoot = users.some(({ name, roles: own }) => name === 'root' && own.includes('root'));
+  const ask = (view, more) => () => setDialog({ view, ...more });
+  const button = (view, text) => html`<button onClick=${ask(view)}>${text}</button>`;
+  const remove = (action, title, text, run) => html`<button class="danger" onClick=${ask(Confirm, { title, action, text, run })}>${action}</button>`;
   return html`
     <div class="top">
-      <h1>${t('Users')}</h1>
+      <h1>${t('Access')}</h1>
       <${Badge} kind=${isEnabled ? 'good' : 'some'}>${isEnabled ? t('authentication enabled') : t('authentication disabled')}<//>
       <span class="space"></span>
-      <button onClick=${() => setDialog({ kind: 'switch' })}>${isEnabled ? t('Disable authentication') : t('Enable authentication')}</button>
-      <button class="primary" onClick=${() => setDialog({ kind: 'user' })}>${t('New user')}</button>
+      ${button(SwitchAuthentication, isEnabled ? t('Disable authentication') : t('Enable authentication'))}
     </div>
     <${Failure} problem=${problem} />
-    <${Table} headings=${[t('Name'), t('Roles'), '']} items=${users} empty=${t('There are no users.')} row=${({ name, roles: own }) => html`<tr key=${name}>
-      <td><b>${name}</b></td>
-      <td>${own.map((role) => html`<${Badge} kind="plain">${role}<//> `)}</td>
-      <td class="actions"><button onClick=${() => setDialog({ kind: 'grant', name })}>${t('Grant role')}</button>
-        ${!(isEnabled && name === 'root') && html`<button class="danger" onClick=${() => setDialog({ kind: 'delete', name })}>${t('Delete')}</button>`}</td></tr>`} />
-    <div class="top"><h2>${t('Roles')}</h2><span class="space"></span>
-      <button onClick=${() => setDialog({ kind: 'role' })}>${t('New role')}</button></div>
-    <${Roles} roles=${roles} ask=${setDialog} />
-    <h2>${t('API tokens')}</h2>
-    <${Table} headings=${[t('Name'), t('Role'), t('User'), t('Expires'), '']} items=${tokens}
-      empty=${t('There are no API tokens. Create one with kvctl token create.')} row=${({ name, role, user, expires, expired }) => html`<tr key=${name}>
-      <td><b>${name}</b></td><td>${role}</td><td>${user}</td>
-      <td>${expires ? moment(Date.parse(expires)) : t('never')} ${expired && html`<${Badge} kind="bad">${t('expired')}<//>`}</td>
-      <td class="actions"><button class="danger" onClick=${() => setDialog({ kind: 'token', name })}>${t('Revoke')}</button></td></tr>`} />
-    <h2>${t('Anonymous roles')}</h2>
-    <${Table} headings=${[t('Protocol'), t('Role'), '']} items=${anonymous}
-      empty=${t('There are no anonymous roles. Set one with kvctl anonymous set.')} row=${([name, role]) => html`<tr key=${name}>
-      <td><b>${name}</b></td><td>${role}</td>
-      <td class="actions"><button class="danger" onClick=${() => setDialog({ kind: 'anonymous', name })}>${t('Remove')}</button></td></tr>`} />
-    ${dialog?.kind === 'token' && html`<${Dialog} title=${t('Revoke {0}?', dialog.name)} action=${t('Revoke')} isDangerous onClose=${close}
-      onDone=${remove(['tokens', dialog.name])}><p>${t('Requests with this token will be rejected immediately.')}</p><//>`}
-    ${dialog?.kind === 'anonymous' && html`<${Dialog} title=${t('Remove {0}?', dialog.name)} action=${t('Remove')} isDangerous onClose=${close}
-      onDone=${remove(['anonymous', dialog.name])}><p>${t('Clients of this protocol will need credentials.')}</p><//>`}
-    ${dialog?.kind === 'revoke' && html`<${Dialog} title=${t('Revoke {0}?', resourceOf(dialog.grant))} action=${t('Revoke')} isDangerous onClose=${close}
-      onDone=${remove(['roles', dialog.role, 'grants'], { ...dialog.grant, access: undefined })} />`}
-    ${dialog?.kind === 'switch' && html`<${Dialog} title=${isEnabled ? t('Disable authentication?') : t('Enable authentication?')}
-      action=${isEnabled ? t('Disable authentication') : t('Enable authentication')} isDangerous=${isEnabled} onClose=${close}
-      onDone=${done(isEnabled ? 'auth/disable' : 'auth/enable', () => ({}))}>
-      <p>${isEnabled ? t('Every client that can connect to the cluster will have full access.')
-        : hasRoot ? t('Requests without credentials will be rejected, unless their protocol has an anonymous role. Each user will have only the permissions of their roles.')
-        : t('First create a user named root and grant it the root role.')}</p><//>`}
-    ${dialog?.kind === 'user' && html`<${Dialog} title=${t('New user')} action=${t('Add')} onClose=${close}
-      onDone=${done('auth/user/add', ({ name, password }) => ({ name, password, options: { no_password: password === '' } }))}>
-      <${Field} label=${t('Name')} name="name" required autofocus />
-      <${Field} label=${t('Password')} name="password" type="password" autocomplete="new-password"
-        hint=${t('If you leave this empty, the user must authenticate with a client certificate.')} /><//>`}
-    ${dialog?.kind === 'grant' && html`<${Dialog} title=${t('Grant a role to {0}', dialog.name)} action=${t('Grant')} onClose=${close}
-      onDone=${done('auth/user/grant', ({ role }) => ({ user: dialog.name, role }))}>
-      <label class="field"><span>${t('Role')}</span><select name="role">${[...new Set(['root', ...roles.map(({ role }) => role)])].map((role) =>
-        html`<option value=${role}>${role}</option>`)}</select></label><//>`}
-    ${dialog?.kind === 'delete' && html`<${Dialog} title=${t('Delete {0}?', dialog.name)} action=${t('Delete')} isDangerous onClose=${close}
-      onDone=${done('auth/user/delete', () => ({ name: dialog.name }))}><p>${t('The tokens of this user become invalid immediately.')}</p><//>`}
-    ${dialog?.kind === 'role' && html`<${Dialog} title=${t('New role')} action=${t('Add')} onClose=${close}
-      onDone=${done('auth/role/add', ({ name }) => ({ name }))}><${Field} label=${t('Name')} name="name" required autofocus /><//>`}
-    ${dialog?.kind === 'permit' && html`<${Permit} role=${dialog.role} onChanged=${reload} onClose=${close} />`}`;
+    <${Card} title=${t('Users')} more=${button(NewUser, t('New user'))}>
+      <${Table} headings=${[t('User'), t('Roles'), '']} items=${users} empty=${t('There are no users.')} row=${({ name, roles: own }) => html`<tr key=${name}>
+        <td class="first"><b>${name}</b></td>
+        <td>${own.map((role) => html`<span class="chip">${role}<${Revoke} name=${role} onClick=${ask(Confirm,
+          { title: t('Revoke {0} from {1}?', role, name), action: t('Revoke'), run: () => etcd('auth/user/revoke', { name, role }) })} /></span>`)}</td>
+        <td class="actions"><button onClick=${ask(GrantRole, { name })}>${t('Grant role')}</button>
+          <button onClick=${ask(SetPassword, { name })}>${t('Change password')}</button>
+          ${!(isEnabled && name === 'root') && remove(t('Delete'), t('Delete {0}?', name), t('The tokens of this user become invalid immediately.'),
+            () => etcd('auth/user/delete', { name }))}</td></tr>`} /><//>
+    <${Card} title=${t('Roles')} more=${button(NewRole, t('New role'))}><${Roles} roles=${roles} ask=${ask} /><//>
+    <${Card} title=${t('API tokens')} more=${button(CreateToken, t('New token'))}>
+      <${Table} headings=${[t('Name'), t('Role'), t('User'), t('Expires'), '']} items=${tokens} empty=${t('There are no API tokens.')}
+        row=${({ name, role, user, expires, expired }) => html`<tr key=${name}>
+          <td class="first"><b>${name}</b></td><td>${role}</td><td>${user}</td>
+          <td>${expires ? moment(Date.parse(expires)) : t('never')} ${expired && html`<${Badge} kind="bad">${t('expired')}<//>`}</td>
+          <td class="actions">${remove(t('Revoke'), t('Revoke {0}?', name), t('Requests with this token will be rejected immediately.'),
+            () => request('DELETE', auth(['tokens', name])))}</td></tr>`} /><//>
+    <${Card} title=${t('Anonymous roles')} more=${button(SetAnonymousRole, t('Set anonymous role'))}>
+      <${Table} headings=${[t('Protocol'), t('Role'), '']} items=${anonymous} empty=${t('There are no anonymous roles.')}
+        row=${([name, role]) => html`<tr key=${name}><td class="first"><b>${name}</b></td><td>${role}</td>
+          <td class="actions">${remove(t('Remove'), t('Remove {0}?', name), t('Clients of this protocol will need credentials.'),
+            () => request('DELETE', auth(['anonymous', name])))}</td></tr>`} /><//>
+    ${dialog && html`<${dialog.view} ...${dialog} isEnabled=${isEnabled} users=${users} roles=${roles.map(({ role }) => role)} namespaces=${namespaces}
+      onChanged=${reload} onClose=${() => setDialog()} />`}`;
 }

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.server.ClientProgram;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class ConsoleTest {
     private static final Path NODE_CLIENTS = Path.of("target/clients").toAbsolutePath();
-    private static final Path VISIT =
-            Path.of("src/test/resources/clients/console.js").toAbsolutePath();
+    private static final Path SCRIPTS =
+            Path.of("src/test/resources/clients/console").toAbsolutePath();
     private static final Path PAGES = Path.of("src/main/resources/io/fairlead/server/adapter/console");
 
-    private static final String ORDERS = "/registry/v1/services/orders/instances/";
+    private static final String DAILY_TASKS = "findCause drain publish releaseCanary copyDocuments findChanges";
 
     /** A sentence in single quotes, which may have a quote with a backslash in it. */
     private static final Pattern SENTENCE = Pattern.compile("\\bt\\('((?:[^'\\\\]|\\\\.)*)'");
@@ -40,6 +42,8 @@ class ConsoleTest {
 
     @TempDir
     private Path directory;
+
+    private int linesRead;
 
     /** Returns the environment for Node.js, or skips the test if there is no browser. */
     private static Map<String, String> assumeBrowser() throws Exception {
@@ -59,7 +63,7 @@ class ConsoleTest {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             String instance = "{\"host\":\"10.1.0.7\",\"ttlSeconds\":0}";
-            http.send("PUT", "/registry/v1/services/open/instances/1", instance);
+            http.send("PUT", "/registry/v1/services/%3Cscript%3Ealert(1)%3C%2Fscript%3E/instances/1", instance);
             for (String team : List.of("orders", "billing")) {
                 http.send("PUT", "/registry/v1/services/" + team + "/instances/1?namespace=prod", instance);
                 http.send("PUT", "/config/v1/documents/" + team + ".yml?namespace=prod", "a: 1");
@@ -71,44 +75,60 @@ class ConsoleTest {
                             "write service orders* prod",
                             "write document orders* prod",
                             "read consul-key app/orders/")
-                    .role("guests", "read service open")
+                    .role("guests", "read service <script>*")
                     .anonymous("http", "guests")
                     .token("laptop", "alice");
-            List<String> visit = List.of(
-                    "node",
-                    VISIT.resolveSibling("console-teams.js").toString(),
-                    "http://127.0.0.1:" + member.port(),
-                    token);
+            List<String> visit =
+                    List.of("node", SCRIPTS.resolve("guest.js").toString(), "http://127.0.0.1:" + member.port(), token);
             try (ClientProgram browser = new ClientProgram(environment, visit)) {
-                browser.awaitLines("Configuration is filtered", "done");
+                awaitTasks(browser, "seeOwnKeys done");
             }
         }
     }
 
     @Test
-    void people_use_it_while_the_leader_dies() throws Exception {
+    void an_administrator_and_a_team_run_a_fleet_while_members_fail() throws Exception {
         Map<String, String> environment = assumeBrowser();
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
+            cluster.setOptions("--registry-check-allow=127.0.0.0/8");
             cluster.startAll();
-            int leader = cluster.leader();
-            int shown = (leader + 1) % 3;
-            HttpTester member = new HttpTester(cluster.clientPort(shown));
-            member.send("PUT", ORDERS + "orders-1", "{\"host\":\"10.1.0.7\",\"zone\":\"west\",\"ttlSeconds\":0}");
-            member.send(
-                    "PUT",
-                    "/registry/v1/services/%3Cscript%3Ealert(1)%3C%2Fscript%3E/instances/x",
-                    "{\"host\":\"10.1.0.8\",\"ttlSeconds\":0}");
+            int shown = (cluster.leader() + 1) % 3;
+            int first = (shown + 2) % 3;
+            int second = (shown + 1) % 3;
             List<String> visit =
-                    new ArrayList<>(List.of("node", VISIT.toString(), "http://127.0.0.1:" + cluster.clientPort(shown)));
+                    new ArrayList<>(List.of("node", SCRIPTS.resolve("fleet.js").toString(), cluster.clientUrl(shown)));
             Stream.ofNullable(System.getProperty("pictures")).forEach(visit::add);
-            try (ClientProgram browser = new ClientProgram(environment, visit)) {
-                browser.awaitLines("the leader may die");
-                cluster.pause(leader); // It takes calls and answers none, which is worse than being dead.
-                cluster.awaitServing(shown);
-                member.send("PUT", ORDERS + "orders-after", "{\"host\":\"10.1.0.9\",\"ttlSeconds\":0}");
-                browser.awaitLines("it goes on behind the leader", "document can be used");
-                browser.awaitLines("users can be used", "services-dark-chinese-phone can be used", "done");
+            Fleet fleet = new Fleet(new HttpTester(cluster.clientPort(shown)));
+            try (fleet;
+                    ClientProgram browser = new ClientProgram(environment, visit)) {
+                awaitTasks(
+                        browser,
+                        "seeOverview editKeys addTeam " + DAILY_TASKS + " seeOnlyOwnData " + DAILY_TASKS
+                                + " stopLeader");
+                cluster.pause(first); // It accepts connections and never responds, which is worse than a crash.
+                awaitTasks(browser, "loseMember stopFollower");
+                cluster.pause(second);
+                awaitTasks(browser, "loseQuorum usePhoneInChinese resumeFollower");
+                cluster.resume(second);
+                awaitTasks(browser, "replaceMember done");
             }
+            assertThat(Files.readString(cluster.logFile(shown)))
+                    .contains("service lost all instances: service=ledger namespace=prod")
+                    .containsPattern("leader changed: old=n\\d new=n\\d gap_ms=\\d+")
+                    .doesNotContain(" ERROR ");
+        }
+    }
+
+    /** Waits for each of the next lines, so that each task has its own timeout. */
+    private void awaitTasks(ClientProgram browser, String tasks) {
+        for (String task : tasks.split(" ", -1)) {
+            int line = linesRead++;
+            await(task)
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> browser.lines().size() > line);
+            assertThat(browser.lines().get(line))
+                    .as(() -> String.join("\n", browser.lines()))
+                    .isEqualTo(task);
         }
     }
 
@@ -139,10 +159,10 @@ class ConsoleTest {
                     .contains("default-src 'none'", "script-src 'self' 'sha256-")
                     .doesNotContain("unsafe");
             assertThat(header(http.send("GET", "/", "", "accept", "text/html"), "location"))
-                    .isEqualTo("/ui/");
+                    .isEqualTo("./ui/");
             assertThat(http.send("GET", "/ui/..%2FConsole.class").status()).isEqualTo(404);
             int bytes = 0;
-            List<String> files = new ArrayList<>(List.of("style.css", "main.js", "services.js"));
+            List<String> files = new ArrayList<>(List.of("style.css", "main.js", "overview.js"));
             for (int i = 0; i < files.size(); i++) {
                 Answer file = http.send("GET", "/ui/" + files.get(i));
                 assertThat(file.status()).as(files.get(i)).isEqualTo(200);
@@ -167,7 +187,7 @@ class ConsoleTest {
                     .isEqualTo(404);
             HttpTester own = new HttpTester(port);
             assertThat(header(own.send("GET", "/", "", "accept", "text/html"), "location"))
-                    .isEqualTo("/ui/");
+                    .isEqualTo("./ui/");
             assertThat(own.send("GET", "/ui/").status()).isEqualTo(200);
             assertThat(own.send("GET", "/cluster/v1/members").status()).isEqualTo(200);
             assertThat(own.send("POST", "/v3/maintenance/status", "{}").status())

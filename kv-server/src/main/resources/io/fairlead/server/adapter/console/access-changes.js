@@ -1,0 +1,104 @@
+// The dialogs that change users, roles, tokens and anonymous roles.
+import { html, useState } from 'htm/preact';
+import { base64, bytesOf, endOf, etcd, json, path, request } from './api.js';
+import { Choice, DEFAULT_GROUP, Dialog, Field, KEEP_OPEN } from './parts.js';
+import { here } from './route.js';
+import { t } from './text.js';
+import { useTarget } from './transfer.js';
+
+const PROTOCOLS = ['http', 'etcd', 'etcd-v2', 'eureka', 'consul', 'nacos', 'zookeeper', 'spring-config', 'dns', 'xds'];
+
+const TYPES = {
+  service: () => t('Service'), document: () => t('Document'), group: () => t('Group: all its services and documents'),
+  namespace: () => t('Namespace: all its services and documents'), znode: () => t('ZooKeeper znode'), 'consul-key': () => t('Consul key prefix'),
+  node: () => t('Consul node'), etcd: () => t('etcd key prefix'),
+};
+
+export const auth = (parts, query) => path(['auth', 'v1', ...parts], query);
+
+const optionsOf = (names) => [['', t('Choose…')], ...names.map((name) => [name, name])];
+
+/** A dialog whose fields `run` sends. */
+const Form = ({ run, onChanged, ...dialog }) => html`<${Dialog} ...${dialog} onDone=${(fields) => run(fields).then(onChanged)} />`;
+
+export const Confirm = ({ text, ...form }) => html`<${Form} ...${form} isDangerous>${text && html`<p>${text}</p>`}<//>`;
+
+export const NewRole = (form) => html`<${Form} ...${form} title=${t('New role')} action=${t('Add')} run=${({ name }) => etcd('auth/role/add', { name })}>
+  <${Field} label=${t('Name')} name="name" required autofocus /><//>`;
+
+export const NewUser = (form) => html`<${Form} ...${form} title=${t('New user')} action=${t('Add')}
+  run=${({ name, password }) => etcd('auth/user/add', { name, password, options: { no_password: password === '' } })}>
+  <${Field} label=${t('Name')} name="name" required autofocus />
+  <${Field} label=${t('Password')} name="password" type="password" autocomplete="new-password"
+    hint=${t('If you leave this empty, the user needs an API token or a client certificate.')} /><//>`;
+
+export function SetPassword({ name, ...form }) {
+  const run = async ({ password, repeated }) => {
+    if (password !== repeated) {
+      throw new Error(t('The passwords differ.'));
+    }
+    await etcd('auth/user/changepw', { name, password });
+  };
+  return html`<${Form} ...${form} title=${t('Change the password of {0}', name)} action=${t('Change password')} run=${run}>
+    <${Field} label=${t('New password')} name="password" type="password" autocomplete="new-password" required autofocus />
+    <${Field} label=${t('Repeat the password')} name="repeated" type="password" autocomplete="new-password" required />
+    <p>${t('The user must sign in again.')}</p><//>`;
+}
+
+export const GrantRole = ({ name, roles, ...form }) => html`<${Form} ...${form} title=${t('Grant a role to {0}', name)} action=${t('Grant')}
+  run=${({ role }) => etcd('auth/user/grant', { user: name, role })}>
+  <${Choice} label=${t('Role')} name="role" required options=${optionsOf([...new Set([...roles, 'root'])])} /><//>`;
+
+export function GrantPermission({ role, namespaces, ...form }) {
+  const [type, setType] = useState('service');
+  const [namespace, namespaceControls] = useTarget(t('Namespace'), [...namespaces, '*'], here().namespace);
+  const hasNamespace = ['service', 'document', 'group', 'namespace'].includes(type);
+  const run = ({ access, name, group }) => {
+    if (type === 'etcd') {
+      const perm = { permType: access === 'read' ? 'READ' : 'READWRITE', key: base64(bytesOf(name)), range_end: base64(endOf(bytesOf(name))) };
+      return etcd('auth/role/grant', { name: role, perm });
+    }
+    const resource = type === 'namespace' ? { name: namespace } : { name, group, namespace: hasNamespace ? namespace : undefined };
+    return request('POST', auth(['roles', role, 'grants']), { body: JSON.stringify({ type, access, ...resource }) });
+  };
+  const isEverywhere = hasNamespace && namespace.endsWith('*');
+  return html`<${Form} ...${form} title=${t('Grant a permission to {0}', role)} action=${t('Grant')} run=${run}>
+    <${Choice} label=${t('Resource type')} value=${type} onChange=${setType} options=${Object.entries(TYPES).map(([id, text]) => [id, text()])} />
+    ${hasNamespace && namespaceControls}
+    ${['service', 'document'].includes(type) && html`<${Field} key=${`group${isEverywhere}`} label=${t('Group')} name="group" required defaultValue=${isEverywhere ? '*' : DEFAULT_GROUP} />`}
+    ${type !== 'namespace' && html`<${Field} key="name" label=${t('Name')} name="name" required
+      hint=${hasNamespace || type === 'node' ? t('A trailing * makes the name a prefix, and * alone means all.') : undefined} />`}
+    <${Choice} label=${t('Permission')} name="access" options=${[['read', t('read')], ['write', t('read and write')]]} />
+  <//>`;
+}
+
+export function CreateToken({ users, roles, onChanged, onClose }) {
+  const [token, setToken] = useState();
+  const create = async ({ name, owner, ttl }) => {
+    setToken((await json('POST', auth(['tokens']), { body: JSON.stringify({ name, ttl: ttl || undefined, ...JSON.parse(owner) }) })).token);
+    await onChanged();
+    return KEEP_OPEN;
+  };
+  return token
+    ? html`<${Dialog} key="value" title=${t('New token')} onClose=${onClose}><p>${t('Copy the token now. It cannot be shown again.')}</p><pre class="value">${token}</pre><//>`
+    : html`<${Dialog} key="form" title=${t('New token')} action=${t('Create')} onDone=${create} onClose=${onClose}>
+      <${Field} label=${t('Name')} name="name" required autofocus />
+      <${Choice} label=${t('Permissions')} name="owner" required options=${[['', t('Choose…')],
+        ...roles.map((role) => [JSON.stringify({ role }), t('Those of the role {0}', role)]), ...users.map(({ name }) => [JSON.stringify({ user: name }), t('Those of the user {0}', name)])]} />
+      <${Choice} label=${t('Expires')} name="ttl" options=${[...[90, 7, 30, 365].map((days) => [`${days}d`, t('after {0} days', days)]), ['', t('never')]]} /><//>`;
+}
+
+export const SetAnonymousRole = ({ roles, ...form }) => html`<${Form} ...${form} title=${t('Set anonymous role')} action=${t('Save')}
+  run=${({ protocol, role }) => request('PUT', auth(['anonymous', protocol]), { body: JSON.stringify({ role }) })}>
+  <p>${t('Clients of this protocol that send no credentials get the permissions of this role.')}</p>
+  <${Choice} label=${t('Protocol')} name="protocol" required options=${optionsOf(PROTOCOLS)} />
+  <${Choice} label=${t('Role')} name="role" required options=${optionsOf(roles)} /><//>`;
+
+export function SwitchAuthentication({ isEnabled, users, ...form }) {
+  const hasRoot = users.some(({ name, roles }) => name === 'root' && roles.includes('root'));
+  return html`<${Form} ...${form} title=${isEnabled ? t('Disable authentication?') : t('Enable authentication?')} isDangerous=${isEnabled} isDisabled=${!hasRoot}
+    action=${isEnabled ? t('Disable authentication') : t('Enable authentication')} run=${() => etcd(isEnabled ? 'auth/disable' : 'auth/enable')}>
+    <p>${isEnabled ? t('Every client that can connect to the cluster will have full access.')
+      : hasRoot ? t('Requests without credentials will be rejected, unless their protocol has an anonymous role. Each user will have only the permissions of their roles.')
+        : t('First create a user named root and grant it the root role.')}</p><//>`;
+}

@@ -1,0 +1,65 @@
+// The health of services, as the overview and the list of services show it.
+import { html } from 'htm/preact';
+import { inNamespace, json, path } from './api.js';
+import { Ago, Badge, DEFAULT_GROUP, sortedBy, useData, useEvery } from './parts.js';
+import { link } from './route.js';
+import { number, t } from './text.js';
+
+const PERIOD_MILLIS = 3000;
+
+/** From worst to best. */
+export const STATES = {
+  lost: { kind: 'bad', text: () => t('No instances') },
+  unavailable: { kind: 'bad', text: () => t('Unavailable') },
+  degraded: { kind: 'some', text: () => t('Degraded') },
+  healthy: { kind: 'good', text: () => t('Healthy') },
+};
+
+/** Instances that were taken out of service on purpose do not make a service degraded. */
+export function stateOf({ instances, available, outOfService, warningChecks }) {
+  if (available === 0) {
+    return instances === 0 ? 'lost' : 'unavailable';
+  }
+  return available + outOfService < instances || warningChecks > 0 ? 'degraded' : 'healthy';
+}
+
+export const rankOf = (service) => Object.keys(STATES).indexOf(stateOf(service)) + service.available / (service.instances + 1);
+
+/** The services of a namespace or of all, the least healthy first. `search` also finds addresses. */
+export function useServices(namespace, search = '') {
+  const address = path(['registry', 'v1', 'summary'], { ...inNamespace(namespace), q: search });
+  const state = useData(async () => {
+    const { services, lost } = await json('GET', address);
+    const empty = { instances: 0, available: 0, outOfService: 0, zones: {}, versions: {}, protocols: {} };
+    return sortedBy([...lost.map((one) => ({ ...empty, ...one })), ...services],
+      (one) => (stateOf(one) === 'healthy' ? Object.keys(STATES).length : rankOf(one)), (one) => one.service.toLowerCase(), (one) => one.namespace);
+  }, [address]);
+  useEvery(PERIOD_MILLIS, state.reload);
+  return state;
+}
+
+export const keyOf = ({ namespace, group, service }) => JSON.stringify([namespace, group, service]);
+
+export const Health = ({ service }) => html`<${Badge} kind=${STATES[stateOf(service)].kind}>${STATES[stateOf(service)].text()}<//>`;
+
+export const ServiceLink = ({ service: { namespace, group, service }, query }) => html`
+  <a class="name" href=${link(['services', namespace, group, service], query)}>${service}</a>
+  ${group !== DEFAULT_GROUP && html` <small>${group}</small>`}`;
+
+/** A bar of the available, failing and out-of-service instances. */
+export function Availability({ service: { instances, available, outOfService, lostMillis } }) {
+  if (lostMillis) {
+    return html`<small>${t('last one removed')} <${Ago} millis=${lostMillis} /></small>`;
+  }
+  return html`<span class="bar" aria-hidden="true">${[['good', available], ['bad', instances - available - outOfService], ['plain', outOfService]]
+    .map(([kind, count]) => count > 0 && html`<i class=${kind} style=${{ flexGrow: count }}></i>`)}</span>
+    <span class="figure">${t('{0} of {1}', number(available), number(instances))}</span>
+    ${outOfService > 0 && html` <small>${t('{0} out of service', number(outOfService))}</small>`}`;
+}
+
+/** Values with their numbers of instances, such as versions. */
+export const Counts = ({ counts, name = String }) => sortedBy(Object.entries(counts).filter(([value]) => value), ([value]) => value)
+  .map(([value, count]) => html`<span class="chip">${name(value)}${Object.keys(counts).length > 1 && html` <b>${number(count)}</b>`}</span>`);
+
+export const protocolName = (protocol) =>
+  ({ http: 'HTTP', eureka: 'Eureka', consul: 'Consul', nacos: 'Nacos', zookeeper: 'ZooKeeper' })[protocol] ?? protocol;

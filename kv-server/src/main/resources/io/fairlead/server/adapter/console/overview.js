@@ -1,0 +1,53 @@
+// The first page: what is unhealthy, the state of the cluster, and what changed lately.
+import { html } from 'htm/preact';
+import { inNamespace } from './api.js';
+import { Availability, Health, ServiceLink, keyOf, stateOf, useServices } from './health.js';
+import { Card, Failure, Table } from './parts.js';
+import { link } from './route.js';
+import { Role, nameOf } from './status.js';
+import { number, size, t } from './text.js';
+import { Timeline, useChanges } from './timeline.js';
+
+const RECENT_MINUTES = 60;
+const ROWS = 10;
+
+const Tile = ({ href, title, value, kind, children }) =>
+  html`<a class="tile" href=${href}><span>${title}</span><b class=${kind}>${value}</b><small>${children}</small></a>`;
+
+export default function Overview({ namespace, cluster }) {
+  const { data: services, problem } = useServices(namespace);
+  const { data: recent, problem: historyProblem } = useChanges(inNamespace(namespace), RECENT_MINUTES);
+  const unhealthy = services?.filter((one) => stateOf(one) !== 'healthy');
+  const down = unhealthy?.filter(({ available }) => available === 0).length;
+  const sum = (field) => services.reduce((total, one) => total + one[field], 0);
+  const { members, leader, own, quotaBytes } = cluster.data ?? {};
+  const reachable = members?.filter(({ answers }) => answers).length;
+  return html`
+    <div class="top"><h1>${t('Overview')}</h1><span class="place">${namespace || t('All namespaces')}</span></div>
+    <${Failure} problem=${problem ?? historyProblem} />
+    <div class="tiles">
+      ${services && html`
+        <${Tile} href=${link(['services'])} title=${t('Healthy services')} kind=${down ? 'bad' : unhealthy.length ? 'some' : 'good'}
+          value=${t('{0} of {1}', number(services.length - unhealthy.length), number(services.length))}>
+          ${t('{0} unavailable, {1} degraded', number(down), number(unhealthy.length - down))}<//>
+        <${Tile} href=${link(['services'])} title=${t('Available instances')} value=${t('{0} of {1}', number(sum('available')), number(sum('instances')))}>
+          ${t('{0} out of service', number(sum('outOfService')))}<//>`}
+      ${members && html`
+        <${Tile} href=${link(['cluster'])} title=${t('Reachable members')} value=${t('{0} of {1}', reachable, members.length)}
+          kind=${!leader ? 'bad' : reachable < members.length ? 'some' : 'good'}>${leader ? t('The leader is {0}', nameOf(leader)) : t('no leader')}<//>
+        <${Tile} href=${link(['cluster'])} title=${t('Store size')} value=${size(own?.storeBytes ?? 0)}>
+          ${quotaBytes > 0 && t('of a quota of {0}', size(quotaBytes))}<//>`}
+    </div>
+    <div class="columns">
+      ${unhealthy && html`<${Card} title=${t('Unhealthy services')} more=${html`<a href=${link(['services'])}>${t('All services')}</a>`}>
+        <${Table} headings=${[t('Service'), !namespace && t('Namespace'), t('Health'), t('Available')]} items=${unhealthy} rows=${ROWS}
+          empty=${services.length ? t('All services are healthy.') : t('No services are registered.')}
+          row=${(one) => html`<tr key=${keyOf(one)}><td class="first"><${ServiceLink} service=${one} /></td>${!namespace && html`<td>${one.namespace}</td>`}
+            <td><${Health} service=${one} /></td><td><${Availability} service=${one} /></td></tr>`} /><//>`}
+      ${members && html`<${Card} title=${t('Members')} more=${html`<a href=${link(['cluster'])}>${t('Details')}</a>`}>
+        <ul class="list">${members.map((member) => html`<li key=${member.id}><b>${nameOf(member)}</b><span class="space"></span>
+          <${Role} member=${member} leader=${leader} /></li>`)}</ul><//>`}
+    </div>
+    ${recent && html`<${Card} title=${t('Changes in the last hour')} more=${html`<a href=${link(['history'])}>${t('All changes')}</a>`}>
+      <${Timeline} changes=${recent.changes.slice(0, ROWS)} showsNamespace=${!namespace} /><//>`}`;
+}

@@ -1,0 +1,42 @@
+// Uses the console as a guest, with a team's API token, and as root. Arguments: the member's address and the token.
+const assert = require('node:assert/strict');
+const { User, run } = require('./user.js');
+
+const [base, token] = process.argv.slice(2);
+
+run(async (browser) => {
+  const user = await User.open(browser, `${base}/`);
+  const seesOnlyOwn = async (expected) => {
+    await expected.first().waitFor();
+    assert.doesNotMatch(await user.main.innerText(), /billing|denied/);
+  };
+
+  await user.button('Continue without signing in').click();
+  await user.go('Services');
+  await user.link('<script>alert(1)</script>').waitFor();
+  await user.button('Sign in').click();
+  await user.signIn('', token);
+
+  await user.go('Keys');
+  await user.row('app/').getByRole('link').click();
+  await seesOnlyOwn(user.row('orders/'));
+  await user.go('History');
+  await user.page.getByRole('slider').press('ArrowLeft');
+  await seesOnlyOwn(user.link('app/orders/a'));
+  console.log('seeOwnKeys');
+
+  await user.button('Sign out').click();
+  await user.signIn('root', 'root');
+  await user.go('Access');
+  await user.button('Grant permission', user.row('guests', 'script')).click();
+  await user.confirm('Grant', { 'Resource type': 'znode', Name: '/shared' });
+  for (const revoked of [user.button('Revoke znode /shared'), user.button('Revoke alice'), user.button('Revoke', user.row('laptop'))]) {
+    await revoked.click();
+    await user.confirm('Revoke');
+    await revoked.waitFor({ state: 'detached' });
+  }
+  assert.doesNotMatch(await user.main.innerText(), /token:|anonymous:/);
+  await user.button('Remove', user.row('http')).click();
+  await user.confirm('Remove');
+  await user.sees('There are no anonymous roles.');
+});
