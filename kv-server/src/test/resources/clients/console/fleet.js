@@ -35,6 +35,7 @@ async function seeOverview(admin) {
   await admin.row('fraud', 'prod', 'Unavailable', '0 of 8').waitFor();
   await admin.row('kafka', 'public', 'Degraded').waitFor();
   await admin.sees('of 60');
+  await admin.page.getByRole('option', { name: 'Preview (staging)' }).waitFor({ state: 'attached' });
   await admin.row('published').first().waitFor();
   await admin.look('overview');
   await admin.go('Services');

@@ -47,18 +47,22 @@ function SignIn({ onDone, onSkip }) {
   </form></main>`;
 }
 
-/** The namespaces with services, documents or a grant. One list may be refused or unavailable while the other is not. */
+/**
+ * The namespaces with services, documents or a grant, each with its label. Nacos names many by a UUID, so the display name
+ * comes first. One list may be refused or unavailable while the other is not.
+ */
 async function loadNamespaces(identity) {
-  const [registry, config] = await Promise.allSettled([json('GET', '/registry/v1/namespaces'), json('GET', '/config/v1/namespaces?stale')]);
-  return [...registry.value?.namespaces.map(({ namespace }) => namespace) ?? [], ...config.value?.namespaces ?? [],
-    ...grantedNamespaces(identity), ...identity.root ? ['public'] : []];
+  const [registry, config] = await Promise.allSettled([json('GET', '/registry/v1/namespaces'), json('GET', '/config/v1/namespaces?stale&details')]);
+  return new Map([...[...grantedNamespaces(identity), ...identity.root ? ['public'] : []].map((namespace) => ({ namespace })),
+    ...registry.value?.namespaces ?? [], ...config.value?.namespaces ?? []]
+    .map(({ namespace, displayName }) => [namespace, displayName && displayName !== namespace ? `${displayName} (${namespace})` : namespace]));
 }
 
 function Pages({ place, identity, isActive, onSignIn }) {
   const name = PAGES[place.page] ? place.page : FIRST;
   const [page, setPage] = useState();
   const cluster = useClusterState(isActive);
-  const { data: known = [], reload } = useData(() => loadNamespaces(identity), [name, place.namespace]);
+  const { data: known = new Map(), reload } = useData(() => loadNamespaces(identity), [name, place.namespace]);
   useEvery(NAMESPACES_PERIOD_MILLIS, () => isActive && reload());
   useEffect(() => {
     let isWanted = true;
@@ -66,12 +70,12 @@ function Pages({ place, identity, isActive, onSignIn }) {
     document.title = [PAGES[name].title(), !PAGES[name].isGlobal && place.namespace, 'Fairlead'].filter(Boolean).join(' · ');
     return () => { isWanted = false; };
   }, [name, place.namespace]);
-  const namespaces = sortedBy([...new Set([...known, place.namespace].filter(Boolean))], String);
+  const namespaces = sortedBy([...new Set([...known.keys(), place.namespace].filter(Boolean))], String);
   return html`<div class="frame" hidden=${!isActive}>
     <header>
       <a class="brand" href=${link([FIRST])}><img src="./icon.svg" alt="" width="24" height="24" />Fairlead</a>
       <${Choice} inline label=${t('Namespace')} value=${place.namespace} onChange=${chooseNamespace}
-        options=${[['', t('All namespaces')], ...namespaces.map((one) => [one, one])]} />
+        options=${[['', t('All namespaces')], ...namespaces.map((one) => [one, known.get(one) ?? one])]} />
       <span class="space"></span>
       ${identity.user && !identity.anonymous && html`<span class="user">${t('Signed in as {0}', identity.user)}</span>`}
       ${isSignedIn() && html`<button class="quiet" onClick=${signOut}>${t('Sign out')}</button>`}

@@ -72,6 +72,7 @@ final class Fleet implements AutoCloseable {
                 "{'Status':'critical','Output':'<img src=x onerror=alert(1)> is 98% full'}");
         send("POST", "/registry/v1/services/catalog/instances/catalog-1/drain?namespace=prod", "");
         List.of("test", "staging", "prod").forEach(this::publish);
+        send("PUT", "/config/v1/namespaces/staging?displayName=Preview", "");
     }
 
     private static List<String> words(String text) {
