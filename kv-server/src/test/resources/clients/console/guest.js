@@ -4,6 +4,15 @@ const { User, run } = require('./user.js');
 
 const [base, token] = process.argv.slice(2);
 
+async function etcd(method, message, headers) {
+  const response = await fetch(`${base}/v3/${method}`, { method: 'POST', headers, body: JSON.stringify(message) });
+  assert.ok(response.ok, method);
+  return response.json();
+}
+
+const asRoot = async (password, method, message) =>
+  etcd(method, message, { authorization: (await etcd('auth/authenticate', { name: 'root', password })).token });
+
 run(async (browser) => {
   const user = await User.open(browser, `${base}/`);
   const seesOnlyOwn = async (expected) => {
@@ -27,7 +36,20 @@ run(async (browser) => {
 
   await user.button('Sign out').click();
   await user.signIn('root', 'root');
+  await user.go('Configuration');
+  await user.page.getByLabel('Search in the text').check();
+  await user.page.getByRole('searchbox').fill('hunter');
+  await user.row('orders.yml', 'name: hunter').waitFor();
+  assert.doesNotMatch(await user.main.innerText(), /hunter2/);
+
+  // The session ends while a dialog is open.
   await user.go('Access');
+  await user.button('New role').click();
+  await user.fill({ Name: 'late' });
+  await asRoot('root', 'auth/user/changepw', { name: 'root', password: 'new' });
+  await user.page.keyboard.press('Enter');
+  await user.signIn('root', 'new');
+
   await user.button('Grant permission', user.row('guests', 'script')).click();
   await user.confirm('Grant', { 'Resource type': 'znode', Name: '/shared' });
   for (const revoked of [user.button('Revoke znode /shared'), user.button('Revoke alice'), user.button('Revoke', user.row('laptop'))]) {
@@ -39,4 +61,8 @@ run(async (browser) => {
   await user.button('Remove', user.row('http')).click();
   await user.confirm('Remove');
   await user.sees('There are no anonymous roles.');
+
+  const { header } = await asRoot('new', 'maintenance/status', {});
+  await asRoot('new', 'maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID: header.member_id });
+  await user.sees('Alarm NOSPACE');
 });

@@ -74,8 +74,8 @@ function List({ namespace, namespaces, query, identity }) {
 function Matches({ namespace, text }) {
   const address = path(['config', 'v1', 'search'], { ...inNamespace(namespace), text });
   const { data, problem } = useData(() => json('GET', address), [address]);
-  // An excerpt can lack the key that shows its value to be a secret, so only whole lines are shown.
-  const shown = (line) => (line.startsWith('...') || /^\s*[\w+/=-]{32,}(\.\.\.)?\s*$/.test(line) ? '…' : masked(line));
+  // An excerpt, or a line of a longer value, lacks the key that shows it to be a secret. So only lines with a key are shown.
+  const shown = (line) => (!line.startsWith('...') && /^\s*[#<[]|:(\s|$)|["'\w]\s*[:=]\s*[^\s=]/.test(line) ? masked(line) : '…');
   return html`<${Failure} problem=${problem} />${data && html`<${Table} items=${data.documents} empty=${t('No documents match the search.')}
     headings=${[t('Document'), !namespace && t('Namespace'), t('Lines')]}
     row=${(one) => html`<tr key=${keyOf(one)}><td class="first"><${DocumentLink} one=${one} /></td>${!namespace && html`<td>${one.namespace}</td>`}

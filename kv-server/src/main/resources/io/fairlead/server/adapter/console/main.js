@@ -25,6 +25,8 @@ const FIRST = 'overview';
 /** `onSkip` is set if callers without credentials have a role. */
 function SignIn({ onDone, onSkip }) {
   const [problem, setProblem] = useState();
+  // A dialog of the hidden page would block all input.
+  useEffect(() => document.querySelectorAll('dialog[open]').forEach((dialog) => dialog.close()), []);
   const submit = async (event) => {
     event.preventDefault();
     const { name, password } = Object.fromEntries(new FormData(event.target));

@@ -66,7 +66,8 @@ class ConsoleTest {
             http.send("PUT", "/registry/v1/services/%3Cscript%3Ealert(1)%3C%2Fscript%3E/instances/1", instance);
             for (String team : List.of("orders", "billing")) {
                 http.send("PUT", "/registry/v1/services/" + team + "/instances/1?namespace=prod", instance);
-                http.send("PUT", "/config/v1/documents/" + team + ".yml?namespace=prod", "a: 1");
+                String content = "name: hunter\ntoken: |\n  hunter2\n";
+                http.send("PUT", "/config/v1/documents/" + team + ".yml?namespace=prod", content);
                 member.put("app/" + team + "/a", 0);
             }
             String token = Teams.enable(http)
