@@ -195,7 +195,7 @@ class AccessRoutesTest {
 
         assertThat(http.send("GET", "/auth/v1/self", "", token).json())
                 .hasToString(("{'user':'token:self','root':false,'anonymous':false,'roles':['self'],"
-                                + "'readable':[{'key':'YS8=','rangeEnd':'YTA='}]}")
+                                + "'readable':[{'key':'YS8=','rangeEnd':'YTA='}],'writable':[]}")
                         .replace('\'', '"'));
         assertThat(asRoot("GET", "/auth/v1/self", "").body()).contains("[{\"key\":\"AA==\",\"rangeEnd\":\"AA==\"}]");
     }
