@@ -24,11 +24,12 @@ async function findCause(user, { failing }) {
 
 async function drain(user, { service, address }) {
   await user.go('Services');
+  await user.row('payments').first().waitFor();
   await user.page.getByRole('searchbox').fill(address);
   await user.row('payments').first().waitFor({ state: 'detached' });
   await user.link(service).click();
-  await user.row(`${service}-0`).first().waitFor({ state: 'detached' });
   await user.row(address).waitFor();
+  assert.equal(await user.page.getByLabel(`Select ${service}-0`).count(), 0);
   await user.page.getByRole('searchbox').fill('');
   const change = async (action, fields) => {
     await user.page.getByLabel(`Select ${service}-1`).check();

@@ -239,7 +239,7 @@ class RegistryFaultsTest {
         assertThat(xml.getElementsByTagName("name").item(0).getTextContent()).isEqualTo(name.toUpperCase(Locale.ROOT));
         assertThat(xml.getElementsByTagName("instanceId").item(0).getTextContent())
                 .isEqualTo(name);
-        assertThat(http(2).send("GET", "/metrics").body()).doesNotContain("<script>");
+        assertThat(http(2).send("GET", "/metrics").body()).contains("a/b\\\"<script>");
         assertThat(http(2).send("DELETE", REST + path + "/instances/" + path).status())
                 .isEqualTo(204);
     }
