@@ -128,6 +128,15 @@ class KvctlTest {
     }
 
     @Test
+    void usage_errors_have_the_exit_codes_that_the_manual_lists() {
+        assertThat(kvctl("get", "--nonsense", "a").exitCode()).isEqualTo(1);
+        assertThat(kvctl("expalin").exitCode()).isEqualTo(1);
+        assertThat(kvctl("get", "a", "b", "c").exitCode()).isEqualTo(1);
+        assertThat(kvctl("lease", "grant").exitCode()).isEqualTo(128);
+        assertThat(kvctl("get", "a", "--prefix", "--from-key").exitCode()).isEqualTo(128);
+    }
+
+    @Test
     void whoever_is_not_let_in_is_told_so_instead_of_what_members_lack() throws IOException {
         try (TestMember guarded = new TestMember()) {
             String at = "--endpoints=127.0.0.1:" + guarded.port();

@@ -4,7 +4,7 @@ package io.fairlead.cli.kvctl.common;
 public class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** A call failed, or the command did not do all it should. */
+    /** A call failed, the command did not complete, or an argument is not recognized. */
     public static final int FAILED = 1;
     /** Nobody could be asked. */
     public static final int NO_CONNECTION = 2;
@@ -14,7 +14,7 @@ public class CommandException extends RuntimeException {
     public static final int BAD_OPTION = 4;
     /** Somebody else ended what would have gone on. */
     public static final int INTERRUPTED = 5;
-    /** Arguments are missing, too many, or contradict each other. */
+    /** Arguments are missing, malformed, or contradict each other. */
     public static final int BAD_ARGUMENTS = 128;
 
     private final int exitCode;
