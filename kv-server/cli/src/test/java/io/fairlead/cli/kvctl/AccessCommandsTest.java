@@ -113,7 +113,7 @@ class AccessCommandsTest {
 
         assertThat(printed).matches("flt_\\p{XDigit}+\n");
         assertThat(output("get app/a" + token)).isEmpty();
-        assertThat(run("", "put app/a 1" + token).err()).contains("permission denied");
+        assertThat(run("", "put app/a 1" + token).err()).contains("permission denied", "--token");
         assertThat(output("role grants reader" + token)).startsWith("read consul-key 'app/*'\n");
         assertThat(output("token list")).contains("ci, reader, , ").doesNotContain(printed.strip());
         assertThat(run("new\n", "user passwd token:ci --interactive=false").err())

@@ -17,7 +17,8 @@ final class ErrorHints {
             return "authentication is enabled: add --user NAME or --token TOKEN";
         }
         if (reason.contains("permission denied")) {
-            return "use another --user, or have an administrator run 'kvctl role grant' or 'kvctl role grant-permission'";
+            return "use a --user or --token that has the permission, or have an administrator run 'kvctl role grant'"
+                    + " or 'kvctl role grant-permission'";
         }
         if (reason.contains("invalid auth token")) {
             return "an API token may be wrong, expired or revoked; with --user, run the command again";
