@@ -28,7 +28,7 @@ class ConfigCommandsTest {
             assertThat(run(member, "config put " + file).err()).contains("GB18030", "invalid json", "--no-validate");
             assertThat(run(member, "config put " + file + " --no-validate -n dev")
                             .out())
-                    .contains("A.JSON is at version 1");
+                    .contains("A.JSON in namespace dev is at version 1");
             assertThat(new HttpTester(member.port())
                             .send("GET", "/config/v1/documents/A.JSON?namespace=dev")
                             .body())

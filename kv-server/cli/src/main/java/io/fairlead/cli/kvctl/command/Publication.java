@@ -60,14 +60,15 @@ final class Publication {
     void run(CommandContext context) {
         String text = read(context, file, charset, !skipsValidation);
         ConfigApi api = new ConfigApi(context);
+        String document = name == null ? String.valueOf(file.getFileName()) : name;
         JsonNode published = api.put(
-                "/documents/" + HttpApiClient.encode(name == null ? String.valueOf(file.getFileName()) : name)
+                "/documents/" + HttpApiClient.encode(document)
                         + place.query() + "&validate=" + !skipsValidation + parameter("type", type)
                         + parameter("comment", comment),
                 text.getBytes(StandardCharsets.UTF_8));
         api.report(
                 published,
-                ConfigApi.nameOf(published) + " is at version "
+                place.describe(document) + " is at version "
                         + published.path("version").asLong() + ".");
     }
 }
