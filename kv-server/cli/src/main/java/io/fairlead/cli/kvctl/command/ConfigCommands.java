@@ -35,18 +35,13 @@ public final class ConfigCommands {
     private final CommandContext context;
 
     /** The documents that a command works on. */
-    static final class Scope {
-        @Option(
-                names = {"-n", "--namespace"},
-                paramLabel = "NAME",
-                description = "The namespace. Default: public.")
-        @Nullable String namespace;
-
+    static final class Scope extends NamespaceOptions {
         @Option(names = "--group", paramLabel = "NAME", description = "Only the documents of this group.")
         @Nullable String group;
 
-        String query() {
-            return "?" + parameter("namespace", namespace) + parameter("group", group);
+        @Override
+        @Nullable String group() {
+            return group;
         }
     }
 

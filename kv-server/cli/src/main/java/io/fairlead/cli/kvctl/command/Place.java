@@ -1,6 +1,5 @@
 package io.fairlead.cli.kvctl.command;
 
-import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
 import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
 
 import java.util.Objects;
@@ -8,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say where one service or document is. */
-final class Place {
-    @Option(
-            names = {"-n", "--namespace"},
-            paramLabel = "NAME",
-            description = "The namespace. Default: public.")
-    @Nullable String namespace;
-
+final class Place extends NamespaceOptions {
     @Option(names = "--group", paramLabel = "NAME", description = "The group. Default: DEFAULT_GROUP.")
     @Nullable String group;
 
-    String query() {
-        return "?" + parameter("namespace", namespace) + parameter("group", group);
+    @Override
+    @Nullable String group() {
+        return group;
+    }
+
+    /** The options as they were given, for a command that a message suggests. */
+    String arguments() {
+        return printable((namespace == null ? "" : " -n " + namespace) + (group == null ? "" : " --group " + group));
     }
 
     /** For messages, which must say which environment was meant. */
