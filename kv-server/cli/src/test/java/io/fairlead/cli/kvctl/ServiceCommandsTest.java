@@ -68,6 +68,23 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void an_address_in_place_of_an_id_gets_a_hint_with_the_id() throws IOException {
+        try (TestMember member = new TestMember()) {
+            service(member, "register cart 127.0.0.3:80 --id cart-1 -n prod");
+            service(member, "register cart 127.0.0.3:81 --id cart-2 -n prod");
+
+            assertThat(run(member, "service drain cart 127.0.0.3:80 -n prod").err())
+                    .contains("127.0.0.3:80 is an address: use the instance ID instead: cart-1\n");
+            assertThat(run(member, "service drain cart cart-1 127.0.0.3 -n prod")
+                            .err())
+                    .contains("use the instance ID instead: cart-1, cart-2\n");
+            assertThat(run(member, "service undrain cart typo -n prod").err())
+                    .contains("run 'kvctl service get cart -n prod'");
+            assertThat(service(member, "get cart -n prod")).doesNotContain("DRAINING");
+        }
+    }
+
+    @Test
     void a_member_is_not_removed_for_a_replacement_with_an_invalid_url() throws IOException {
         try (TestMember member = new TestMember()) {
             String id = run(member, "member list").out().split(",", -1)[0];

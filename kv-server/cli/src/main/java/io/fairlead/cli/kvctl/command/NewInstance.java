@@ -10,22 +10,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The arguments of {@code kvctl service register}. */
-final class NewInstance {
+final class NewInstance extends ServiceRef {
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[([0-9a-fA-F:.%\\w]+)]|([^:/\\s\\[\\]]+)):(\\d{1,5})");
-
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "The name of the service.")
-    String service = "";
 
     @Parameters(index = "1", paramLabel = "HOST:PORT", description = "The address that callers use.")
     String address = "";
-
-    @Mixin
-    Place place = new Place();
 
     @Option(names = "--id", paramLabel = "ID", description = "The ID of the instance. Default: its address.")
     @Nullable String id;
@@ -78,10 +71,6 @@ final class NewInstance {
         } else if (checksPort) {
             body.putObject("check").put("kind", "tcp");
         }
-        api.change(
-                service,
-                List.of(id == null ? address : id),
-                place,
-                new RegistryApi.Change("Registered", "PUT", "", "", body));
+        api.change(this, List.of(id == null ? address : id), new RegistryApi.Change("Registered", "PUT", "", "", body));
     }
 }

@@ -6,12 +6,14 @@ import static io.fairlead.cli.kvctl.command.ConfigApi.printable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.common.Json;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +36,6 @@ final class RegistryApi {
 
     RegistryApi(CommandContext context) {
         this.api = new AccessApi(context, ROOT);
-    }
-
-    private static String pathOf(String service) {
-        return "/services/" + AccessApi.segment("SERVICE", service);
     }
 
     void list(@Nullable String text, Place place, boolean isEverywhere, boolean onlyUnhealthy) {
@@ -92,19 +90,19 @@ final class RegistryApi {
     }
 
     /** A service without instances does not exist, and its name or namespace is probably misspelled. */
-    private JsonNode service(String service, Place place) {
-        JsonNode found = api.get(pathOf(service) + place.query());
+    private JsonNode service(ServiceRef service) {
+        JsonNode found = api.get(service.path(""));
         if (found.path("instances").isEmpty()) {
             throw new CommandException(
                     CommandException.FAILED,
-                    "the service " + place.describe(service) + " has no instances\n  run 'kvctl service list -A "
-                            + printable(service) + "' to find it");
+                    "the service " + service + " has no instances\n  run 'kvctl service list -A "
+                            + printable(service.name) + "' to find it");
         }
         return found;
     }
 
-    void printInstances(String service, Place place) {
-        JsonNode found = service(service, place);
+    void printInstances(ServiceRef service) {
+        JsonNode found = service(service);
         api.printRows(
                 found,
                 found.path("instances")
@@ -120,21 +118,25 @@ final class RegistryApi {
                 "lastChange");
     }
 
-    private static JsonNode instanceRow(JsonNode instance) {
-        String host = printable(instance.path("host").asText());
+    private static String addressOf(JsonNode instance) {
+        String host = instance.path("host").asText();
         int port = instance.path(instance.path("port").asInt() > 0 ? "port" : "securePort")
                 .asInt();
+        return port == 0 ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    private static JsonNode instanceRow(JsonNode instance) {
         return ConfigCommands.printableRow(instance, "id", "weight", "zone")
-                .put("address", port == 0 ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port)
+                .put("address", printable(addressOf(instance)))
                 .put("status", instance.path("effectiveStatus").asText())
                 .put("version", printable(instance.at("/metadata/version").asText()))
                 .put("lastChange", printable(instance.at("/change/why").asText()));
     }
 
-    void printChecks(String service, Place place) {
+    void printChecks(ServiceRef service) {
         ObjectNode all = Json.MAPPER.createObjectNode();
         ArrayNode checks = all.putArray("checks");
-        for (JsonNode instance : service(service, place).path("instances")) {
+        for (JsonNode instance : service(service).path("instances")) {
             for (JsonNode check : instance.path("checks")) {
                 checks.addObject().put("instance", instance.path("id").asText()).setAll((ObjectNode) check);
             }
@@ -159,20 +161,16 @@ final class RegistryApi {
     }
 
     /** Changes the instances one after the other. A misspelled ID among several changes none. */
-    void change(String service, List<String> ids, Place place, Change change) {
+    void change(ServiceRef service, List<String> ids, Change change) {
         if (ids.size() > 1) {
-            ids.forEach(id -> api.get(
-                    pathOf(service) + "/instances/" + AccessApi.segment("ID", id) + place.query() + "&consistent"));
+            ids.forEach(id -> withIdHint(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
         }
         ObjectNode json = Json.MAPPER.createObjectNode();
         ArrayNode results = json.putArray("instances");
         try {
             for (String id : new LinkedHashSet<>(ids)) {
-                JsonNode result = api.change(
-                        change.method,
-                        pathOf(service) + "/instances/" + AccessApi.segment("ID", id) + change.suffix + place.query()
-                                + change.parameters,
-                        change.body);
+                String path = service.instancePath(id, change.suffix) + change.parameters;
+                JsonNode result = withIdHint(service, id, () -> api.change(change.method, path, change.body));
                 results.add(
                         result.isObject()
                                 ? result
@@ -183,7 +181,7 @@ final class RegistryApi {
                 api.printLines(
                         json,
                         results.valueStream().toList(),
-                        one -> change.done + " " + printable(one.path("id").asText()) + " of " + place.describe(service)
+                        one -> change.done + " " + printable(one.path("id").asText()) + " of " + service
                                 + "."
                                 + (one.has("weight")
                                         ? " It is "
@@ -194,6 +192,39 @@ final class RegistryApi {
                         "effectiveStatus",
                         "weight");
             }
+        }
+    }
+
+    /** Sends a request to one instance. If there is no such instance, the error says how to find its ID. */
+    private JsonNode withIdHint(ServiceRef service, String id, Supplier<JsonNode> request) {
+        try {
+            return request.get();
+        } catch (CallException e) {
+            if (!e.isNotFound()) {
+                throw e;
+            }
+            List<String> ids = idsAt(service, id);
+            String hint = ids.isEmpty()
+                    ? "run 'kvctl service get " + printable(service.name) + service.place.arguments()
+                            + "' to list the instance IDs"
+                    : printable(id + " is an address: use the instance ID instead: " + String.join(", ", ids));
+            throw new CommandException(e.exitCode(), e.getMessage() + "\n  " + hint);
+        }
+    }
+
+    /** The IDs of the instances with an address, which may lack the port. */
+    private List<String> idsAt(ServiceRef service, String address) {
+        try {
+            return api.get(service.path(""))
+                    .path("instances")
+                    .valueStream()
+                    .filter(one -> address.equals(addressOf(one))
+                            || address.equals(one.path("host").asText()))
+                    .map(one -> one.path("id").asText())
+                    .sorted()
+                    .toList();
+        } catch (CallException e) {
+            return List.of(); // A failed lookup for a hint must not replace the error itself.
         }
     }
 }

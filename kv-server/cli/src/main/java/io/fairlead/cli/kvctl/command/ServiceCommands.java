@@ -4,7 +4,6 @@ import static io.fairlead.cli.kvctl.command.ConfigApi.parameter;
 
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.common.Json;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,9 +13,6 @@ import picocli.CommandLine.Parameters;
 /** {@code kvctl service}. */
 @Command(name = "service", description = "Lists, registers, drains and watches services and their instances.")
 public final class ServiceCommands {
-    private static final String SERVICE = "The name of the service.";
-    private static final String IDS = "The IDs of instances, as 'kvctl service get' shows them.";
-
     private final CommandContext context;
 
     public ServiceCommands(CommandContext context) {
@@ -51,15 +47,15 @@ public final class ServiceCommands {
     }
 
     @Command(description = "Lists the instances of a service.", footer = "  kvctl service get orders -n prod")
-    void get(@Parameters(paramLabel = "SERVICE", description = SERVICE) String service, @Mixin Place place) {
-        api().printInstances(service, place);
+    void get(@Mixin ServiceRef service) {
+        api().printInstances(service);
     }
 
     @Command(
             description = "Lists the health checks of a service's instances, with their results.",
             footer = "  kvctl service checks orders")
-    void checks(@Parameters(paramLabel = "SERVICE", description = SERVICE) String service, @Mixin Place place) {
-        api().printChecks(service, place);
+    void checks(@Mixin ServiceRef service) {
+        api().printChecks(service);
     }
 
     @Command(
@@ -73,36 +69,27 @@ public final class ServiceCommands {
             description = "Removes instances. One that is still running may register again.",
             footer = "  kvctl service deregister orders orders-1 --reason 'scaled in'")
     void deregister(
-            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
-            @Mixin Place place,
+            @Mixin ServiceRef.Instances instances,
             @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, which the events show.")
                     @Nullable String reason) {
         api().change(
-                        service,
-                        ids,
-                        place,
+                        instances,
+                        instances.ids,
                         new RegistryApi.Change("Deregistered", "DELETE", "", parameter("why", reason), null));
     }
 
     @Command(
             description = "Stops new requests to instances. They stay registered.",
             footer = "  kvctl service drain orders orders-1 orders-2 -n prod")
-    void drain(
-            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
-            @Mixin Place place) {
-        api().change(service, ids, place, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
+    void drain(@Mixin ServiceRef.Instances instances) {
+        api().change(instances, instances.ids, new RegistryApi.Change("Drained", "POST", "/drain", "", null));
     }
 
     @Command(
             description = "Lets drained instances receive requests again.",
             footer = "  kvctl service undrain orders orders-1 -n prod")
-    void undrain(
-            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
-            @Mixin Place place) {
-        api().change(service, ids, place, new RegistryApi.Change("Undrained", "DELETE", "/drain", "", null));
+    void undrain(@Mixin ServiceRef.Instances instances) {
+        api().change(instances, instances.ids, new RegistryApi.Change("Undrained", "DELETE", "/drain", "", null));
     }
 
     @Command(
@@ -112,9 +99,7 @@ public final class ServiceCommands {
                 "  kvctl service weight orders orders-1 --reset"
             })
     void weight(
-            @Parameters(index = "0", paramLabel = "SERVICE", description = SERVICE) String service,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "ID", description = IDS) List<String> ids,
-            @Mixin Place place,
+            @Mixin ServiceRef.Instances instances,
             @Option(names = "--to", paramLabel = "WEIGHT", description = "The new weight, from 0 to 1000000.") @Nullable Double weight,
             @Option(names = "--reset", description = "Use the weight that the instance reports again.")
                     boolean resets) {
@@ -122,9 +107,8 @@ public final class ServiceCommands {
             throw new CommandException(CommandException.BAD_ARGUMENTS, "give either --to WEIGHT or --reset");
         }
         api().change(
-                        service,
-                        ids,
-                        place,
+                        instances,
+                        instances.ids,
                         resets
                                 ? new RegistryApi.Change(
                                         "Reset the weight of", "DELETE", "/overrides", "&field=weight", null)

@@ -1,0 +1,38 @@
+package io.fairlead.cli.kvctl.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that name one service. */
+class ServiceRef {
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "The name of the service.")
+    String name = "";
+
+    @Mixin
+    Place place = new Place();
+
+    /** The arguments that name some instances of one service. */
+    static final class Instances extends ServiceRef {
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "ID",
+                description = "The IDs of instances, as 'kvctl service get' shows them.")
+        List<String> ids = new ArrayList<>();
+    }
+
+    final String path(String suffix) {
+        return "/services/" + AccessApi.segment("SERVICE", name) + suffix + place.query();
+    }
+
+    final String instancePath(String id, String suffix) {
+        return path("/instances/" + AccessApi.segment("ID", id) + suffix);
+    }
+
+    @Override
+    public final String toString() {
+        return place.describe(name);
+    }
+}
