@@ -7,8 +7,10 @@ import io.fairlead.server.service.registry.Overrides;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Sets overrides of an instance from a JSON merge patch. Null removes the zone or a metadata entry, and undoes the weight. */
 final class InstancePatcher {
@@ -39,6 +41,19 @@ final class InstancePatcher {
                     metadata(overrides, instance.withoutOverrides().metadata().keySet(), patch.get("metadata"));
         }
         return instance.toBuilder().overrides(overrides).build();
+    }
+
+    /** Returns the reason to record for a patch. */
+    static String describe(ObjectNode patch) {
+        StringJoiner reason = new StringJoiner(", ").setEmptyValue("changed");
+        JsonNode weight = patch.path("weight");
+        if (weight.isNumber()) {
+            reason.add("weight set to " + Double.toString(weight.asDouble()).replaceFirst("\\.0$", ""));
+        } else if (weight.isNull()) {
+            reason.add("weight override removed");
+        }
+        Stream.of("zone", "metadata").filter(patch::has).forEach(field -> reason.add(field + " changed"));
+        return reason.toString();
     }
 
     private static Overrides metadata(Overrides overrides, Set<String> reported, JsonNode patch) {

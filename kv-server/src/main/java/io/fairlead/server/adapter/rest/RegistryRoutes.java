@@ -357,7 +357,10 @@ public final class RegistryRoutes {
     private CompletionStage<WebResponse> patch(WebRequest request) {
         return bodies.parseFor(keyOf(request), request, patch -> {
             RegistryJson.rejectUnknownFields(patch, InstancePatcher.FIELDS);
-            return change(request, "changed", old -> validated(() -> InstancePatcher.apply(old, patch)));
+            return change(
+                    request,
+                    InstancePatcher.describe(patch),
+                    old -> validated(() -> InstancePatcher.apply(old, patch)));
         });
     }
 

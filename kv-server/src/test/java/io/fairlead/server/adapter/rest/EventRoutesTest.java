@@ -46,6 +46,26 @@ class EventRoutesTest {
     }
 
     @Test
+    void the_event_of_a_patch_says_what_was_changed() {
+        long first = register("patched", "a", "");
+        for (String patch : new String[] {
+            "{'weight':0.25}", "{'weight':null}", "{'zone':'east'}", "{'weight':3,'metadata':{'a':'b'}}"
+        }) {
+            http.send("PATCH", "/registry/v1/services/patched/instances/a", patch.replace('\'', '"'));
+        }
+
+        assertThat(http.send("GET", "/registry/v1/events?service=patched&from=" + (first + 1))
+                        .json()
+                        .get("events"))
+                .extracting(event -> event.get("why").asText())
+                .containsExactly(
+                        "weight set to 0.25",
+                        "weight override removed",
+                        "zone changed",
+                        "weight set to 3, metadata changed");
+    }
+
+    @Test
     void one_asks_later_who_has_left_and_why() {
         long first = register("asked", "a", "");
         register("asked", "b", ",\"ttlSeconds\":2");
