@@ -9,6 +9,7 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.RequestJson;
+import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -63,6 +64,8 @@ final class RegistryJson {
         json.path("checks").forEach(check -> ((ObjectNode) check).remove("timer"));
         json.put("effectiveStatus", instance.effectiveStatus().name());
         json.put("protocol", instance.protocol());
+        ConsulAttributes.tags(registered)
+                .forEach(tag -> json.withArrayProperty("consulTags").add(tag));
         json.put("available", instance.isAvailable());
         json.put("revision", registered.revision());
         return json;

@@ -2273,6 +2273,11 @@ components:
         protocol:
           type: string
           description: 'The API through which it registered: `http`, `eureka`, `consul`, `nacos` or `zookeeper`.'
+        consulTags:
+          type: array
+          items:
+            type: string
+          description: The tags of an instance that registered through Consul's API. Absent if it has none.
         effectiveStatus:
           allOf:
             - $ref: '#/components/schemas/Status'
