@@ -116,4 +116,13 @@ function run(script) {
   });
 }
 
-module.exports = { User, run };
+/** Returns a function that sends a request to a member as an application does, and expects it to succeed. */
+const application = (base) => async (method, path, body) => {
+  const response = await fetch(base + path, { method, body: body && JSON.stringify(body), headers: { 'content-type': 'application/json' } });
+  const text = await response.text();
+  if (!response.ok) {
+    throw new Error(`${method} ${path}: ${response.status} ${text}`);
+  }
+};
+
+module.exports = { User, application, run };

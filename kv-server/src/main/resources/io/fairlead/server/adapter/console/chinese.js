@@ -300,7 +300,7 @@ export const sentences = {
   'Select {0}': '选择 {0}',
   'Selected clients only (canary release)': '仅指定的客户端（灰度发布）',
   'Selected instances': '已选实例',
-  'Self-preservation is active: {0} of {1} instances missed their heartbeats, but stay registered.': '自我保护已启动：{1} 个实例中有 {0} 个心跳超时，但仍保持注册。',
+  'Self-preservation is active: {0} of {1} instances missed their heartbeats, but stay registered and keep their last status.': '自我保护已启动：{1} 个实例中有 {0} 个心跳超时，但仍保持注册，并保留最后的状态。',
   'Service': '服务',
   'Service or document': '服务或文档',
   'Services': '服务',

@@ -62,7 +62,7 @@ export function Banner({ cluster: { data, problem, reload }, identity }) {
     ${lost && line(leader ? 'some' : 'bad', t('Unreachable members: {0}.', lost))}
     ${alarms.map((alarm) => line('bad', alarmText(alarm)))}
     ${brake.held > 0 && line('some',
-      t('Self-preservation is active: {0} of {1} instances missed their heartbeats, but stay registered.', number(brake.held), number(brake.of)),
+      t('Self-preservation is active: {0} of {1} instances missed their heartbeats, but stay registered and keep their last status.', number(brake.held), number(brake.of)),
       identity.root ? html`<button onClick=${() => setEnding(true)}>${t('End self-preservation')}</button>` : '')}
     ${isEnding && html`<${Dialog} title=${t('End self-preservation?')} action=${t('End self-preservation')} isDangerous onClose=${() => setEnding(false)}
       onDone=${() => request('DELETE', '/registry/v1/brake').then(reload)}>

@@ -120,6 +120,23 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    void a_banner_reports_self_preservation_on_every_page_until_it_ends() throws Exception {
+        runOnOneMember("self-preservation.js", "seeBanner resumeHeartbeats endSelfPreservation done");
+    }
+
+    private void runOnOneMember(String script, String tasks) throws Exception {
+        Map<String, String> environment = assumeBrowser();
+        try (TestMember member = new TestMember()) {
+            List<String> visit = new ArrayList<>(
+                    List.of("node", SCRIPTS.resolve(script).toString(), "http://127.0.0.1:" + member.port()));
+            Stream.ofNullable(System.getProperty("pictures")).forEach(visit::add);
+            try (ClientProgram browser = new ClientProgram(environment, visit)) {
+                awaitTasks(browser, tasks);
+            }
+        }
+    }
+
     /** Waits for each of the next lines, so that each task has its own timeout. */
     private void awaitTasks(ClientProgram browser, String tasks) {
         for (String task : tasks.split(" ", -1)) {
