@@ -29,6 +29,9 @@ function within(ranges, key, end) {
 export const readableParts = (identity, key, end) =>
   (identity.anonymous ? [{ key, range_end: end }] : within(identity.readable, key, end));
 
+/** Whether the user may write any key of a range, which is given in bytes. An anonymous caller's permissions are not known. */
+export const mayWriteKeys = (identity, key, end) => identity.anonymous || within(identity.writable, base64(key), base64(end)).length > 0;
+
 const below = (ranges, prefix) => within(ranges, base64(bytesOf(prefix)), base64(endOf(bytesOf(prefix))));
 
 const keyOf = (...names) => names.map((name) => name.replaceAll('%', '%25').replaceAll('/', '%2F')).join('/');

@@ -1,7 +1,7 @@
 // The key space as folders, and what stands in a key: now, and before.
 import { html, useState } from 'htm/preact';
 import { base64, bytesOf, endOf, etcd, fromBase64, textOf } from './api.js';
-import { readableParts } from './identity.js';
+import { mayWriteKeys, readableParts } from './identity.js';
 import { link, useUnsavedWarning } from './route.js';
 import { number, size, t } from './text.js';
 import { Badge, Dialog, Empty, Failure, Field, Table, useData, useEvery } from './parts.js';
@@ -27,7 +27,7 @@ export default function Keys({ parts, identity }) {
   }
   const bytes = fromBase64(key);
   return kind === 'key'
-    ? html`<${Key} key=${`${key}@${revision}`} name=${bytes} revision=${revision} />`
+    ? html`<${Key} key=${`${key}@${revision}`} name=${bytes} revision=${revision} identity=${identity} />`
     : html`<${Folder} key=${`${key}@${revision}`} prefix=${bytes} revision=${revision} identity=${identity} />`;
 }
 
@@ -78,7 +78,7 @@ function Folder({ prefix, revision, identity }) {
       <span class="space"></span>
       ${identity.root && html`<a href=${link(['keys', 'leases'])}>${t('Leases')}</a>`}
       <${AsOf} revision=${revision} linkAt=${(next) => linkTo('below', prefix, next)} />
-      <button class="primary" onClick=${() => setNew(true)}>${t('New key')}</button>
+      ${mayWriteKeys(identity, prefix, endOf(prefix)) && html`<button class="primary" onClick=${() => setNew(true)}>${t('New key')}</button>`}
     </div>
     <${Failure} problem=${problem} />
     ${data && html`<${Table} headings=${[t('Key'), t('Version'), t('Revision')]} items=${data} empty=${t('No keys found.')}
@@ -136,7 +136,7 @@ function hex(bytes) {
   return lines.join('\n');
 }
 
-function Key({ name, revision }) {
+function Key({ name, revision, identity }) {
   const { data: versions, problem, reload } = useData(() => versionsOf(name, revision), []);
   const [draft, setDraft] = useState();
   const [conflict, setConflict] = useState();
@@ -164,7 +164,7 @@ function Key({ name, revision }) {
       ${now?.lease && html`<a href=${link(['keys', 'leases', now.lease])}>${t('attached to lease {0}', hexOf(now.lease))}</a>`}
       <span class="space"></span>
       <${AsOf} revision=${revision} linkAt=${(next) => linkTo('key', name, next)} />
-      ${!revision && versions && html`
+      ${!revision && versions && mayWriteKeys(identity, name, new Uint8Array([...name, 0])) && html`
         <button onClick=${() => setDraft(textOf(value) ?? '')}>${now ? t('Edit') : t('Create')}</button>
         ${now && html`<button class="danger" onClick=${() => setLeaving(true)}>${t('Delete')}</button>`}`}
     </div>
