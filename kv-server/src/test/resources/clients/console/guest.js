@@ -29,12 +29,19 @@ run(async (browser) => {
   await user.go('Keys');
   await user.row('app/').getByRole('link').click();
   await seesOnlyOwn(user.row('orders/'));
+  assert.equal(await user.button('New key').count(), 0);
+  await user.link('orders/').click();
+  await user.link('a').click();
+  await user.sees('version 1');
+  assert.equal(await user.button('Edit').or(user.button('Delete')).count(), 0);
   await user.go('History');
   await user.page.getByRole('slider').press('ArrowLeft');
   await seesOnlyOwn(user.link('app/orders/a'));
   console.log('seeOwnKeys');
 
   await user.button('Sign out').click();
+  await user.page.getByLabel('Password').waitFor();
+  assert.doesNotMatch(await user.main.innerText(), /Your session/);
   await user.signIn('root', 'root');
   await user.go('Configuration');
   await user.page.getByLabel('Search in the text').check();
@@ -48,6 +55,7 @@ run(async (browser) => {
   await user.fill({ Name: 'late' });
   await asRoot('root', 'auth/user/changepw', { name: 'root', password: 'new' });
   await user.page.keyboard.press('Enter');
+  await user.sees('Your session has ended');
   await user.signIn('root', 'new');
 
   await user.button('Grant permission', user.row('guests', 'script')).click();

@@ -3,7 +3,7 @@ import { html, useEffect, useState } from 'htm/preact';
 import { inNamespace, json, path } from './api.js';
 import { Document } from './document.js';
 import { mayPublishIn } from './identity.js';
-import { Ago, Badge, Card, Check, DEFAULT_GROUP, Dialog, Failure, Field, Search, Table, sortedBy, useData, useEvery, useSettled } from './parts.js';
+import { Ago, Badge, Card, Check, DEFAULT_GROUP, Dialog, Failure, Field, Scope, Search, Table, sortedBy, useData, useEvery, useSettled } from './parts.js';
 import { ruleOf } from './publish.js';
 import { link, setQuery } from './route.js';
 import { masked } from './secrets.js';
@@ -43,7 +43,7 @@ function List({ namespace, namespaces, query, identity }) {
   const button = (view, text, kind = '') => html`<button class=${kind} onClick=${() => setDialog({ view })}>${text}</button>`;
   return html`
     <div class="top">
-      <h1>${t('Configuration')}</h1><span class="place">${namespace || t('All namespaces')}</span><span class="space"></span>
+      <h1>${t('Configuration')}</h1><${Scope} namespace=${namespace} /><span class="space"></span>
       <a class="button" href=${link(['compare'])}>${t('Compare')}</a>
       ${button(Export, t('Export'))}
       ${mayPublishIn(identity, '') && button(Clone, t('Clone'))}

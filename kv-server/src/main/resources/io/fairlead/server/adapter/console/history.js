@@ -2,10 +2,10 @@
 import { html, useState } from 'htm/preact';
 import { inNamespace } from './api.js';
 import { Earlier } from './earlier.js';
-import { Card, Choice, Failure, Search, Tabs } from './parts.js';
+import { Card, Choice, Failure, Scope, Search, Tabs } from './parts.js';
 import { setQuery } from './route.js';
-import { moment, number, t } from './text.js';
-import { KINDS, MOST_CHANGES, Timeline, useChanges } from './timeline.js';
+import { moment, t } from './text.js';
+import { KINDS, Timeline, useChanges } from './timeline.js';
 
 const SPANS = { 10: () => t('Last 10 minutes'), 60: () => t('Last hour'), 1440: () => t('Last 24 hours'), 10080: () => t('Last 7 days') };
 
@@ -20,7 +20,7 @@ export default function History({ namespace, query, identity }) {
     && words.every((word) => [one.namespace, one.name, one.part, one.why, one.by].some((text) => text.toLowerCase().includes(word))));
   const ofType = (page) => found.filter((one) => !page || one.page === page);
   return html`
-    <div class="top"><h1>${t('History')}</h1><span class="place">${namespace || t('All namespaces')}</span><span class="space"></span>
+    <div class="top"><h1>${t('History')}</h1><${Scope} namespace=${namespace} /><span class="space"></span>
       <${Choice} inline label=${t('Time range')} value=${minutes} options=${Object.entries(SPANS).map(([span, text]) => [span, text()])}
         onChange=${(span) => { setQuery({ minutes: span }); setMinutesAgo(0); }} /></div>
     <${Failure} problem=${problem} />
@@ -37,8 +37,9 @@ export default function History({ namespace, query, identity }) {
         <${Choice} inline label=${t('Event')} value=${event} onChange=${(kind) => setQuery({ event: kind })}
           options=${[['', t('All')], ...Object.entries(KINDS).map(([kind, { text }]) => [kind, text()])]} />
       </div>
-      ${data.changes.length >= MOST_CHANGES && html`<p class="notice some">
-        ${t('Only the newest {0} changes are searched. To see earlier ones, choose a namespace or open a service.', number(MOST_CHANGES))}</p>`}
+      ${data.cutMillis > 0 && html`<p class="notice some">
+        ${t('Changes before {0} are not all listed or searched, because there are too many. To see earlier ones, choose a namespace, or open a service or document.',
+          moment(data.cutMillis))}</p>`}
       <${Timeline} changes=${ofType(type)} showsNamespace=${!namespace} />
       ${data.isCompacted && html`<p class="summary">${t('Earlier changes have been compacted.')}</p>`}
     <//>`}`;

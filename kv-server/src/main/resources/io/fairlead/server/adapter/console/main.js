@@ -2,7 +2,7 @@
 import { html, render, useEffect, useState } from 'htm/preact';
 import { isSignedIn, json, signIn, signOut, whenNobodyIsSignedIn } from './api.js';
 import { grantedNamespaces, loadIdentity } from './identity.js';
-import { Choice, Dialog, Failure, Field, sortedBy, useData, useEvery } from './parts.js';
+import { Choice, Dialog, Failure, Field, NamespaceLabels, sortedBy, useData, useEvery } from './parts.js';
 import { chooseNamespace, here, link, onNavigation } from './route.js';
 import { Banner, useClusterState } from './status.js';
 import { language, languages, setLanguage, t } from './text.js';
@@ -23,7 +23,7 @@ const PAGES = {
 const FIRST = 'overview';
 
 /** `onSkip` is set if callers without credentials have a role. */
-function SignIn({ onDone, onSkip }) {
+function SignIn({ hasSessionEnded, onDone, onSkip }) {
   const [problem, setProblem] = useState();
   // A dialog of the hidden page would block all input.
   useEffect(() => document.querySelectorAll('dialog[open]').forEach((dialog) => dialog.close()), []);
@@ -40,6 +40,8 @@ function SignIn({ onDone, onSkip }) {
   return html`<main class="sign-in"><form onSubmit=${submit}>
     <img src="./icon.svg" alt="" width="40" height="40" />
     <h1>Fairlead</h1>
+    ${hasSessionEnded && html`<p class="notice some" role="status">
+      ${t('Your session has ended: it expired, or your password or token was changed or revoked. Sign in again.')}</p>`}
     <${Field} label=${t('Name')} name="name" autocomplete="username" autofocus />
     <${Field} label=${t('Password')} name="password" type="password" autocomplete="current-password"
       hint=${t('You can enter an API token as the password, and leave the name empty.')} />
@@ -90,8 +92,10 @@ function Pages({ place, identity, isActive, onSignIn }) {
       html`<a href=${link([id])} aria-current=${id === (PAGES[name].below ?? name) ? 'page' : undefined}>${title()}</a>`)}</nav>
     <div class="content">
       <${Banner} cluster=${cluster} identity=${identity} />
-      <main>${page?.name === name && html`<${page.view} key=${`${name}/${place.namespace}`} ...${place} identity=${identity}
-        namespaces=${namespaces} cluster=${cluster} />`}</main>
+      <main><${NamespaceLabels.Provider} value=${known}>
+        ${page?.name === name && html`<${page.view} key=${`${name}/${place.namespace}`} ...${place} identity=${identity}
+          namespaces=${namespaces} cluster=${cluster} />`}
+      <//></main>
     </div>
   </div>`;
 }
@@ -100,22 +104,33 @@ function Frame() {
   const [place, setPlace] = useState(here());
   const [leaving, setLeaving] = useState();
   const [needsName, setNeedsName] = useState(false);
+  const [hasSessionEnded, setSessionEnded] = useState(false);
   const [isGuest, setGuest] = useState(false);
   // Grants can change while the console is open, so each page loads the identity again.
   const { data: identity, problem, reload } = useData(loadIdentity, [place.page]);
   useEffect(() => onNavigation(FIRST, setPlace, (leave) => setLeaving({ leave })), []);
-  // A guest has declined to sign in, so a refused request shows its error on the page.
-  whenNobodyIsSignedIn((hadToken) => (hadToken || !isGuest) && setNeedsName(true));
 
   const asksForName = needsName || (identity?.anonymous && !isGuest);
+  whenNobodyIsSignedIn((hadToken) => {
+    // Credentials that are refused on the sign-in form were never a session.
+    if (hadToken && !asksForName) {
+      setSessionEnded(true);
+    }
+    // A guest has declined to sign in, so a refused request shows its error on the page.
+    if (hadToken || !isGuest) {
+      setNeedsName(true);
+    }
+  });
   const enter = async (asGuest) => {
     await reload();
     setGuest(asGuest);
     setNeedsName(false);
+    setSessionEnded(false);
   };
   // The pages stay while the user signs in again, so an expired token loses no unsaved text.
   return html`
-    ${asksForName && html`<${SignIn} onDone=${() => enter(false)} onSkip=${identity?.anonymous && !problem && (() => enter(true))} />`}
+    ${asksForName && html`<${SignIn} hasSessionEnded=${hasSessionEnded} onDone=${() => enter(false)}
+      onSkip=${identity?.anonymous && !problem && (() => enter(true))} />`}
     ${identity
       ? html`<${Pages} key=${identity.user} place=${place} identity=${identity} isActive=${!asksForName} onSignIn=${() => setGuest(false)} />`
       : !asksForName && html`<main><${Failure} problem=${problem} /></main>`}

@@ -2,7 +2,7 @@
 import { html } from 'htm/preact';
 import { inNamespace } from './api.js';
 import { Availability, Health, ServiceLink, keyOf, stateOf, useServices } from './health.js';
-import { Card, Failure, Table } from './parts.js';
+import { Card, Failure, Scope, Table } from './parts.js';
 import { link } from './route.js';
 import { Role, nameOf } from './status.js';
 import { number, size, t } from './text.js';
@@ -23,7 +23,7 @@ export default function Overview({ namespace, cluster }) {
   const { members, leader, own, quotaBytes } = cluster.data ?? {};
   const reachable = members?.filter(({ answers }) => answers).length;
   return html`
-    <div class="top"><h1>${t('Overview')}</h1><span class="place">${namespace || t('All namespaces')}</span></div>
+    <div class="top"><h1>${t('Overview')}</h1><${Scope} namespace=${namespace} /></div>
     <${Failure} problem=${problem ?? historyProblem} />
     <div class="tiles">
       ${services && html`

@@ -1,9 +1,9 @@
 // What the pages are made of.
-import { html, useCallback, useEffect, useRef, useState } from 'htm/preact';
+import { createContext, html, useCallback, useContext, useEffect, useRef, useState } from 'htm/preact';
 import { Problem, follow } from './api.js';
 import { ago, moment, number, reason, t } from './text.js';
 
-/** How many rows are shown before somebody asks for more: a table of thousands takes long to draw and nobody reads it. */
+/** The number of rows shown until the user requests more, because a table with thousands of rows is slow to render. */
 const ROWS = 100;
 
 /** What went wrong, in words. */
@@ -106,8 +106,22 @@ export const Tabs = ({ label, options, value, onChange }) => html`<div class="ta
 export const Card = ({ title, more, children }) => html`<section class="card">
   ${title && html`<div class="top"><h2>${title}</h2><span class="space"></span>${more}</div>`}${children}</section>`;
 
+/** Maps the ID of a namespace to its label, which includes the display name if it has one. */
+export const NamespaceLabels = createContext(new Map());
+
+export function useNamespaceLabel() {
+  const labels = useContext(NamespaceLabels);
+  return (namespace) => labels.get(namespace) ?? namespace;
+}
+
+const NamespaceLabel = ({ namespace }) => useNamespaceLabel()(namespace);
+
+/** The namespace that a page lists; empty for all. */
+export const Scope = ({ namespace }) =>
+  html`<span class="place">${namespace ? html`<${NamespaceLabel} namespace=${namespace} />` : t('All namespaces')}</span>`;
+
 /** Says where a service or document is, so that two environments never look the same. */
-export const Place = ({ namespace, group }) => html`<span class="place">${t('Namespace')} <b>${namespace}</b>
+export const Place = ({ namespace, group }) => html`<span class="place">${t('Namespace')} <b><${NamespaceLabel} namespace=${namespace} /></b>
   ${group && group !== DEFAULT_GROUP && html`${' '}· ${t('Group')} <b>${group}</b>`}</span>`;
 
 export const DEFAULT_GROUP = 'DEFAULT_GROUP';
@@ -199,13 +213,13 @@ export const KEEP_OPEN = Symbol('keep the dialog open');
 
 /**
  * A field with its name, and what else is to be known. It begins with its `defaultValue`: a `value` would replace what is being
- * typed whenever the page is drawn anew.
+ * typed whenever the page is rendered again.
  */
 export const Field = ({ label, hint, ...input }) => html`<div class="field">
   <label><span>${label}</span><input ...${input} aria-describedby=${hint && `about-${input.name}`} /></label>
   ${hint && html`<small id=${`about-${input.name}`}>${hint}</small>`}</div>`;
 
-/** A value that follows `value` when it has not changed for a moment, for requests while somebody types. */
+/** A value that follows `value` when it has not changed for a moment, for requests while the user types. */
 export function useSettled(value, millis = 300) {
   const [settled, setSettled] = useState(value);
   useEffect(() => {

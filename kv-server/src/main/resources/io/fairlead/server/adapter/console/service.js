@@ -64,10 +64,11 @@ function Instances({ all, counts, place, search, mayChange, onChanged }) {
   const [filter, setFilter] = useState('');
   const [change, setChange] = useState();
   const some = all.filter((one) => (!filter || groupOf(one) === filter)
-    && [one.id, addressOf(one), one.zone, ...Object.entries(one.metadata ?? {}).map((entry) => entry.join('='))]
+    && [one.id, addressOf(one), one.zone, ...one.consulTags ?? [], ...Object.entries(one.metadata ?? {}).map((entry) => entry.join('='))]
       .some((text) => text?.toLowerCase().includes(wanted.trim().toLowerCase())));
   const selection = useSelection(some.map(({ id }) => id));
   const selected = new Set(selection.selected);
+  const showsTags = all.some(({ consulTags }) => consulTags);
   return html`<${Card}>
     ${all.length > 0 && html`<div class="top">
       <${Search} label=${t('Search instances')} value=${wanted} onInput=${setWanted} />
@@ -80,8 +81,8 @@ function Instances({ all, counts, place, search, mayChange, onChanged }) {
     <${Table} items=${some} empty=${all.length ? t('No instances match the search.') : t('This service has no instances.')}
       headings=${[mayChange && selection.heading, { title: t('Instance'), by: ({ id }) => id }, { title: t('Status'), by: rankOf },
         { title: t('Address'), by: addressOf }, { title: t('Zone'), by: ({ zone = '' }) => zone }, { title: t('Version'), by: (one) => one.metadata?.version ?? '' },
-        { title: t('Weight'), by: ({ weight }) => weight }, { title: t('Last change'), by: (one) => -one.change.atMillis }]}
-      row=${(one) => html`<${Instance} key=${one.id} one=${one} tick=${mayChange && selection.cell(one.id)} />`} />
+        showsTags && t('Tags'), { title: t('Weight'), by: ({ weight }) => weight }, { title: t('Last change'), by: (one) => -one.change.atMillis }]}
+      row=${(one) => html`<${Instance} key=${one.id} one=${one} showsTags=${showsTags} tick=${mayChange && selection.cell(one.id)} />`} />
     ${change && html`<${ChangeDialog} ...${change} all=${all} place=${place} onChanged=${onChanged} onDone=${selection.clear} onClose=${() => setChange()} />`}
   <//>`;
 }
@@ -95,8 +96,8 @@ function Status({ one }) {
 const CheckResult = ({ check }) => html`<div class="result"><${Badge} kind=${CHECK_STATUSES[check.status][0]}>${CHECK_STATUSES[check.status][1]()}<//>
   <span>${check.name || check.id} <small>${check.definition.kind}</small></span><code>${reason(check.output)}</code></div>`;
 
-/** A check that does not pass is always shown, because it is why somebody has opened this page. */
-function Instance({ one, tick }) {
+/** A check that does not pass is always shown, because it is usually why the user has opened this page. */
+function Instance({ one, showsTags, tick }) {
   const [isOpen, setOpen] = useState(false);
   const checks = isOpen ? one.checks ?? [] : unwellChecks(one);
   const hasDetails = isOpen || checks.length > 0;
@@ -111,10 +112,11 @@ function Instance({ one, tick }) {
       <td><code>${addressOf(one)}</code></td>
       <td class="tight">${one.zone}</td>
       <td>${one.metadata?.version}</td>
+      ${showsTags && html`<td>${one.consulTags?.map((tag) => html`<span class="chip">${tag}</span>`)}</td>`}
       <td>${number(one.weight)}${one.overrides?.weight !== undefined && html` <small>${t('overridden')}</small>`}</td>
       <td>${checks.length === 0 && `${reason(one.change.why)} `}<small><${Ago} millis=${one.change.atMillis} /></small></td>
     </tr>
-    ${hasDetails && html`<tr class="details"><td colspan=${tick ? 8 : 7}>
+    ${hasDetails && html`<tr class="details"><td colspan=${7 + (tick ? 1 : 0) + (showsTags ? 1 : 0)}>
       ${checks.map((check) => html`<${CheckResult} key=${check.id} check=${check} />`)}
       ${isOpen && html`<dl class="facts">${facts.map(([name, value]) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
         <details><summary>JSON</summary><pre>${JSON.stringify(one, null, 2)}</pre></details>`}

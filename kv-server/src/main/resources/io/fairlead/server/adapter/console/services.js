@@ -1,7 +1,7 @@
 // The list of services.
 import { html, useEffect, useState } from 'htm/preact';
 import { Availability, Counts, Health, STATES, ServiceLink, keyOf, protocolName, rankOf, stateOf, useServices } from './health.js';
-import { Card, Failure, Search, Table, Tabs, useSettled } from './parts.js';
+import { Card, Failure, Scope, Search, Table, Tabs, useSettled } from './parts.js';
 import { setQuery } from './route.js';
 import { Service } from './service.js';
 import { t } from './text.js';
@@ -23,7 +23,7 @@ function List({ namespace, query }) {
   const queryOf = ({ service }) => (service.toLowerCase().includes(search.toLowerCase()) ? {} : { q: search });
   const zonesOf = ({ zones }) => Object.keys(zones).filter(Boolean);
   return html`
-    <div class="top"><h1>${t('Services')}</h1><span class="place">${namespace || t('All namespaces')}</span></div>
+    <div class="top"><h1>${t('Services')}</h1><${Scope} namespace=${namespace} /></div>
     <${Failure} problem=${problem} />
     <${Card}>
       <div class="top">

@@ -7,7 +7,7 @@ import { reason, t } from './text.js';
 
 const PERIOD_MILLIS = 3000;
 const OVERLAP_SECONDS = 5;
-export const MOST_CHANGES = 1000;
+const MOST_CHANGES = 1000;
 
 export const KINDS = {
   registered: { kind: 'good', text: () => t('registered') },
@@ -36,13 +36,14 @@ const orNone = (problem) => (problem.status === 401 ? {} : Promise.reject(proble
 
 /**
  * The changes of the last minutes, the newest first. `scope` is a query that names a namespace, all of them, or a service.
- * After the first request, only the last seconds are read.
+ * After the first request, only the last seconds are read. If a limit has left out changes, `cutMillis` is the time from
+ * which the list is complete, and otherwise 0.
  */
 export function useChanges(scope, minutes) {
   const inputs = JSON.stringify([scope, minutes]);
   const last = useRef({});
   const state = useData(async () => {
-    const before = last.current.inputs === inputs ? last.current : { changes: [] };
+    const before = last.current.inputs === inputs ? last.current : { changes: [], cutMillis: 0 };
     const startMillis = Date.now();
     const seconds = before.inputs ? Math.ceil((startMillis - before.startMillis) / 1000) + OVERLAP_SECONDS : 60 * minutes;
     const query = { ...scope, from: `${Math.min(seconds, 60 * minutes)}s`, limit: MOST_CHANGES };
@@ -51,7 +52,10 @@ export function useChanges(scope, minutes) {
       scope.service ? {} : json('GET', path(['config', 'v1', 'changes'], query)).catch(orNone)]);
     const all = new Map([...before.changes, ...events.filter(isShown).map(ofInstance), ...versions.map(ofDocument)].map((one) => [keyOf(one), one]));
     const changes = sortedBy([...all.values()], ({ revision }) => -revision).slice(0, MOST_CHANGES);
-    last.current = { inputs, startMillis, changes, isCompacted: before.isCompacted ?? compactedRevision > 1 };
+    // Events that are not shown also count toward the member's limit, so each list is checked on its own.
+    const cutMillis = Math.max(before.cutMillis, ...[events.map(ofInstance), versions.map(ofDocument), changes]
+      .filter((list) => list.length >= MOST_CHANGES).map((list) => Math.min(...list.map(({ atMillis }) => atMillis))));
+    last.current = { inputs, startMillis, changes, cutMillis, isCompacted: before.isCompacted ?? compactedRevision > 1 };
     return last.current;
   }, [inputs]);
   useEvery(PERIOD_MILLIS, state.reload);

@@ -1,7 +1,7 @@
 // The dialogs that export, import and clone documents. An import or clone is previewed, and applies only what the preview showed.
 import { html, useState } from 'htm/preact';
 import { download, json, path, request } from './api.js';
-import { Badge, Choice, Dialog, Failure, Field, Table, useData, useSettled } from './parts.js';
+import { Badge, Choice, Dialog, Failure, Field, Table, useData, useNamespaceLabel, useSettled } from './parts.js';
 import { number, reason, t } from './text.js';
 
 const OTHER = '\0';
@@ -12,8 +12,11 @@ const OUTCOMES = {
   skipped: ['plain', () => t('skipped')], conflict: ['bad', () => t('differs')],
 };
 
-export const NamespaceChoice = ({ namespaces, allowsNew, ...choice }) => html`<${Choice} required ...${choice}
-  options=${[['', t('Choose…')], ...namespaces.map((one) => [one, one]), ...allowsNew ? [[OTHER, t('New namespace…')]] : []]} />`;
+export function NamespaceChoice({ namespaces, allowsNew, ...choice }) {
+  const labelOf = useNamespaceLabel();
+  return html`<${Choice} required ...${choice}
+    options=${[['', t('Choose…')], ...namespaces.map((one) => [one, labelOf(one)]), ...allowsNew ? [[OTHER, t('New namespace…')]] : []]} />`;
+}
 
 /** Returns the chosen or typed namespace, and the controls for it. */
 export function useTarget(label, namespaces, initial = '') {

@@ -125,6 +125,11 @@ class ConsoleTest {
         runOnOneMember("self-preservation.js", "seeBanner resumeHeartbeats endSelfPreservation done");
     }
 
+    @Test
+    void pages_show_display_names_tags_weights_and_the_limit_of_the_history() throws Exception {
+        runOnOneMember("details.js", "seeDisplayName seeTags seeHistoryLimit done");
+    }
+
     private void runOnOneMember(String script, String tasks) throws Exception {
         Map<String, String> environment = assumeBrowser();
         try (TestMember member = new TestMember()) {
