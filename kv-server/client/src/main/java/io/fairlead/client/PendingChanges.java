@@ -39,7 +39,7 @@ final class PendingChanges {
         this.retained = retained;
     }
 
-    /** Starts a service anew, with those known instances that the member lists as unchanged. */
+    /** Resets a service to those known instances that the member lists as unchanged. */
     void onService(Key key, JsonObject event) throws IOException {
         JsonObject unchanged = event.getObject("unchanged", new JsonObject());
         Map<String, Instance> instances = known(key);

@@ -25,7 +25,7 @@ record PrivateFile(Path directory, String name) {
         return directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Refuses a file that somebody else could have written, because it decides where the application sends requests. */
+    /** Refuses a file that another user could have written, because it decides where the application sends requests. */
     String read() throws IOException {
         if (isPosix()) {
             // Kubernetes' fsGroup adds permissions for the pod's own group.

@@ -30,7 +30,7 @@ export function Document({ place, identity, namespaces }) {
   useEvents(address(['events']), reloadAll);
   useEvery(PERIOD_MILLIS, reloadClients);
 
-  /** The text in the editor, the version that it is based on, and a number that changes when the editor must start anew. */
+  /** The text in the editor, the version that it is based on, and a number that changes when the editor must be reset. */
   const [draft, setDraft] = useState();
   const open = (base, text = base.content) => setDraft((before) => ({ text, base, opening: (before?.opening ?? 0) + 1 }));
   const [dialog, setDialog] = useState();

@@ -171,7 +171,7 @@ class DiscoveryTest extends ApplicationTest {
     @Test
     void instances_that_fail_are_avoided() throws IOException {
         backend("good", 200, "");
-        backend("sick", 500, "");
+        backend("failing", 500, "");
         backend("dead", 200, "").stop(0);
 
         assertThat(count(30, billingOf(start(Application.class)))).isEqualTo(Map.of("good", 26L, "failed", 4L));
