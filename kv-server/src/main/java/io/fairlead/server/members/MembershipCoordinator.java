@@ -189,7 +189,6 @@ public final class MembershipCoordinator {
             MemberChange change, Configuration current, List<io.fairlead.kv.proto.Member> known, long version) {
         String address = newAddress(change.peerUrls(), 0, current);
         boolean isLearner = change.kind() == MemberChange.Kind.ADD_LEARNER;
-        rules.checkCanAdd(isLearner, known);
         long id = ids.getAsLong();
         while (id == 0 || current.contains(id)) {
             id = ids.getAsLong();
@@ -198,7 +197,8 @@ public final class MembershipCoordinator {
         learners.add(isLearner ? new Member(id, address, 0, 0) : LearnerPromoter.autoPromotedLearner(id, address));
         long added = id;
         return health.of(current).thenCompose(voters -> {
-            rules.checkQuorumAfterAdding(voters);
+            rules.checkCanAdd(isLearner, known, voters);
+rules.checkQuorumAfterAdding(voters);
             return change(added, new Membership(members(current, current.voters()), learners), version);
         });
     }
@@ -208,9 +208,9 @@ public final class MembershipCoordinator {
             Configuration current,
             List<io.fairlead.kv.proto.Member> known,
             long version) {
-        rules.checkCanRemove(leaving, known);
         return health.of(current).thenCompose(voters -> {
-            rules.checkQuorumAfterRemoving(leaving.getID(), voters);
+            rules.checkCanRemove(leaving, known, voters);
+rules.checkQuorumAfterRemoving(leaving.getID(), voters);
             return remove(leaving.getID(), current, version);
         });
     }
@@ -256,9 +256,9 @@ public final class MembershipCoordinator {
         if (!learner.getIsLearner()) {
             throw new MemberException(Reason.NOT_A_LEARNER);
         }
-        rules.checkCanAddVoter(known);
         long id = learner.getID();
-        return group.followers().thenCompose(followers -> {
+        CompletionStage<Void> allowed = health.of(current).thenAccept(voters -> rules.checkCanAddVoter(known, voters));
+        return allowed.thenCompose(any -> group.followers()).thenCompose(followers -> {
             long last = group.status().lastIndex();
             boolean isCaughtUp =
                     followers.stream().anyMatch(follower -> follower.member() == id && isCaughtUp(follower, last));

@@ -5,28 +5,29 @@ import io.fairlead.server.members.MemberException.Reason;
 import java.util.List;
 
 /**
- * The safety checks for membership changes. A member counts as started once it has published its name.
+ * The safety checks for membership changes. A voter counts as started if it has published its name, or
+ * responds to the leader: it can serve requests before its name is committed.
  *
  * @param strict whether to reject a change that leaves fewer started voters than a majority
  * @param maxLearners the maximum number of learners
  */
 public record MembershipPolicy(boolean strict, int maxLearners) {
     /** Checks that a member can be added. */
-    void checkCanAdd(boolean learner, List<Member> members) {
+    void checkCanAdd(boolean learner, List<Member> members, VoterHealth.Voters health) {
         if (learner) {
             if (members.stream().filter(Member::getIsLearner).count() >= maxLearners) {
                 throw new MemberException(Reason.TOO_MANY_LEARNERS);
             }
             return;
         }
-        checkCanAddVoter(members);
+        checkCanAddVoter(members, health);
     }
 
     /** Checks that a voter can be added. The second voter is exempt, because it cannot start before it is added. */
-    void checkCanAddVoter(List<Member> members) {
+    void checkCanAddVoter(List<Member> members, VoterHealth.Voters health) {
         long voters = members.stream().filter(member -> !member.getIsLearner()).count();
         if (voters != 1) {
-            checkStartedQuorum(countStarted(members, 0), voters + 1);
+            checkStartedQuorum(countStarted(members, health, 0), voters + 1);
         }
     }
 
@@ -52,12 +53,12 @@ public record MembershipPolicy(boolean strict, int maxLearners) {
     }
 
     /** Checks that a member can be removed. */
-    void checkCanRemove(Member leaving, List<Member> members) {
+    void checkCanRemove(Member leaving, List<Member> members, VoterHealth.Voters health) {
         if (!leaving.getIsLearner()) {
             long staying = members.stream()
                     .filter(member -> !member.getIsLearner() && member.getID() != leaving.getID())
                     .count();
-            checkStartedQuorum(countStarted(members, leaving.getID()), staying);
+            checkStartedQuorum(countStarted(members, health, leaving.getID()), staying);
         }
     }
 
@@ -67,9 +68,10 @@ public record MembershipPolicy(boolean strict, int maxLearners) {
         }
     }
 
-    private static long countStarted(List<Member> members, long without) {
+    private static long countStarted(List<Member> members, VoterHealth.Voters health, long without) {
         return members.stream()
-                .filter(member -> !member.getIsLearner() && !member.getName().isEmpty() && member.getID() != without)
+                .filter(member -> !member.getIsLearner() && member.getID() != without)
+.filter(member -> !member.getName().isEmpty() || health.running().contains(member.getID()))
                 .count();
     }
 }

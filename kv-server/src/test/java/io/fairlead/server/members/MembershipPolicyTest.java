@@ -1,5 +1,7 @@
 package io.fairlead.server.members;
 
+import io.fairlead.kv.proto.Member;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -37,6 +39,20 @@ class MembershipPolicyTest {
         assertThat(catchThrowable(() -> new MembershipPolicy(true, 1).checkQuorumAfterRemoving(leaving, state)) == null)
                 .isEqualTo(isAccepted);
         new MembershipPolicy(false, 1).checkQuorumAfterRemoving(leaving, state);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "1, false"})
+    void a_running_voter_has_started_before_its_name_is_published(int running, boolean isAccepted) {
+        List<Member> members = List.of(
+                Member.newBuilder().setID(1).setName("n1").build(),
+                Member.newBuilder().setID(2).build(),
+                Member.newBuilder().setID(3).build());
+        Voters state = new Voters(3, ids(running), ids(running));
+        MembershipPolicy policy = new MembershipPolicy(true, 1);
+
+        assertThat(catchThrowable(() -> policy.checkCanAdd(false, members, state)) == null).isEqualTo(isAccepted);
+        assertThat(catchThrowable(() -> policy.checkCanRemove(members.get(2), members, state)) == null).isEqualTo(isAccepted);
     }
 
     private static Set<Long> ids(int count) {
