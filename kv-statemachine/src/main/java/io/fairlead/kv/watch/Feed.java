@@ -133,13 +133,9 @@ final class Feed {
     /**
      * What only crowds watch wakes the worker no more, until {@link #endRest}. A message to each of them is a system call for
      * each connection, however little it says; so changes that follow each other closely share one. Nobody else waits.
-     *
-     * @return false if it rests already
      */
-    boolean rest() {
-        boolean begins = !rests;
+    void rest() {
         rests = true;
-        return begins;
     }
 
     /** The worker is about to take what has gathered. */

@@ -20,6 +20,11 @@ record Limits(int revisions, long bytes) {
         return Math.min(16, revisions);
     }
 
+    /** So many messages to crowds within {@link WatchLoop#REST_NANOS} keep about half of a core busy. */
+    int crowdMessages() {
+        return Math.min(500, revisions);
+    }
+
     /** What only crowds wait for is told at once when it is so much. */
     long gatheredBytes() {
         return Math.min(bytes, 16 << 10);

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * <p><b>Threads:</b> the worker of the watches.
  */
 final class WatchLoop {
-    /** How long changes gather when a crowd was told; the first one after a pause does not wait. */
+    /** The period in which messages to crowds are counted. Once there are too many, changes wait for its end. */
     static final long REST_NANOS = 10_000_000;
 
     private static final int FEW = 8;
@@ -32,6 +32,7 @@ final class WatchLoop {
     private final List<Group> concerned = new ArrayList<>();
     private final Set<Stream> awaitingProgress = new LinkedHashSet<>();
     private long taken;
+    private long crowdMessages;
 
     WatchLoop(Worker worker, Worker disk, Feed feed, Views views, Limits limits) {
         this.worker = worker;
@@ -152,8 +153,8 @@ final class WatchLoop {
         for (Group group : concerned) {
             EventDelivery telling = group.telling();
             group.setTelling(null);
-            if (group.size() >= limits.crowd() && feed.rest()) {
-                worker.schedule(REST_NANOS, this::endRest);
+            if (group.size() >= limits.crowd()) {
+                countCrowdMessages(group.size());
             }
             if (telling != null) {
                 group.forEach(watcher -> {
@@ -166,7 +167,18 @@ final class WatchLoop {
         concerned.clear();
     }
 
+    private void countCrowdMessages(int count) {
+        if (crowdMessages == 0) {
+            worker.schedule(REST_NANOS, this::endRest);
+        }
+        crowdMessages += count;
+        if (crowdMessages >= limits.crowdMessages()) {
+            feed.rest();
+        }
+    }
+
     private void endRest() {
+        crowdMessages = 0;
         feed.endRest();
         tellNews();
     }

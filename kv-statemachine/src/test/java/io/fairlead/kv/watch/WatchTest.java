@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Watchers, each rule by itself. */
 class WatchTest {
     private static final long PROGRESS_NANOS = WatchedStore.PROGRESS.toNanos();
-    private static final int CROWD = Limits.USUAL.crowd();
+    private static final int CROWD = Limits.USUAL.crowdMessages();
 
     @TempDir
     Path directory;
@@ -81,6 +81,23 @@ class WatchTest {
         workers.pass(WatchLoop.REST_NANOS);
         store.put("a", "4");
         assertThat(heard()).hasSize(CROWD).contains("0: 5+a=4 at 5");
+    }
+
+    @Test
+    void events_for_many_watchers_are_not_delayed_until_the_member_is_busy() {
+        for (int i = 0; i < 100; i++) {
+            stream.create(WatchSpec.of(key("a"), 0));
+        }
+        assertThat(heard()).hasSize(100);
+
+        for (int sent = 0; sent < CROWD; sent += 100) {
+            store.put("a", "1");
+            assertThat(heard()).hasSize(100);
+        }
+        store.put("a", "2");
+        assertThat(heard()).isEmpty();
+        workers.pass(WatchLoop.REST_NANOS);
+        assertThat(heard()).hasSize(100);
     }
 
     @Test
