@@ -223,7 +223,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void a_busy_follower_asks_the_leader_every_ten_milliseconds() {
+    void a_busy_follower_asks_the_leader_every_three_milliseconds() {
         grant(7, 30);
         Member follower = cluster.member(2);
         int before = follower.questions;
@@ -236,7 +236,7 @@ class LeaseKeeperTest {
         cluster.pass(Duration.ofMillis(20));
 
         assertThat(renewals).allMatch(renewal -> renewal.getNow(0L) == 30);
-        assertThat(follower.questions - before).isBetween(95, 105);
+        assertThat(follower.questions - before).isBetween(320, 345);
     }
 
     @Test

@@ -39,7 +39,7 @@ final class LeaderCalls {
     private static final long GATHER_NANOS = 2_000_000;
 
     /** The same behind a question for several calls: then it is no single client that waits for one after the other. */
-    private static final long BUSY_GATHER_NANOS = 10_000_000;
+    private static final long BUSY_GATHER_NANOS = 3_000_000;
 
     /** How long to wait before what was not answered is asked again. */
     private static final long PAUSE_NANOS = 20_000_000;

@@ -45,7 +45,6 @@ public final class Registry {
     private volatile boolean hasCaughtUp;
     private final InstanceWriter writer;
     private final RegistryEditor editor;
-    private final HeartbeatBatcher heartbeats;
     private final ConnectionCountStore connectionCounts;
     private final LoadBalancer loadBalancer;
     private final MemberNodes memberNodes;
@@ -74,7 +73,6 @@ public final class Registry {
         this.cache = new RegistryCache(replica, clock, worker, selfPreservation);
         this.writer = new InstanceWriter(replica, cache, minTtlSeconds, worker::execute);
         this.editor = new RegistryEditor(replica, this, writer, this::change, worker::execute);
-        this.heartbeats = new HeartbeatBatcher(replica, worker);
         this.connectionCounts = new ConnectionCountStore(replica);
         this.loadBalancer = new LoadBalancer(connectionCounts::connections);
         DirectRegistryWrites.install(replica, cache);
@@ -203,13 +201,18 @@ public final class Registry {
             return CompletableFuture.completedFuture(false);
         }
         return known.instance().silence() == null
-                ? heartbeats.renew(caller, Need.writing(key.range()), known.lease())
+                ? renewLease(caller, key, known.lease())
                 : renewIfUnchanged(caller, key, known, known.lease());
+    }
+
+    /** Returns whether the lease exists. */
+    private CompletionStage<Boolean> renewLease(Caller caller, InstanceKey key, long lease) {
+        return replica.renew(caller, Need.writing(key.range()), lease).thenApply(seconds -> seconds > 0);
     }
 
     private CompletionStage<Boolean> renewIfUnchanged(
             Caller caller, InstanceKey key, RegisteredInstance known, long lease) {
-        CompletionStage<Boolean> renewed = heartbeats.renew(caller, Need.writing(key.range()), lease);
+        CompletionStage<Boolean> renewed = renewLease(caller, key, lease);
         // The leader may have recorded a heartbeat timeout that this member has not applied yet.
         return renewed.thenCompose(leaseExists -> replica.read(
                 Caller.SERVER,
