@@ -25,6 +25,7 @@ import io.fairlead.kv.proto.AlarmOrigin;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.Event;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.RangeRequest;
@@ -184,6 +185,28 @@ public final class KvStore {
             ProtoWriter out = new ProtoWriter(USUAL_RESPONSE_BYTES);
             RangeQuery.page(keySpace, request, maxBytes, out);
             return KvResult.of(keySpace.revision(), out.toByteArray());
+        });
+    }
+
+    /**
+     * Passes the keys of a range at one revision to {@code visitor}, in order. This needs no memory for a response, but
+     * keeps the state that it reads until it returns, so the visitor must not wait.
+     *
+     * @param revision 0 for the current one
+     * @return a result without a body; an error if the revision is compacted or in the future
+     */
+    public KvResult scan(KeyRange range, long revision, Consumer<KeyValue> visitor) {
+        counters.add(StoreCounters.Kind.RANGES, 1);
+        return read(keySpace -> {
+            Optional<KvError> wrong = RangeQuery.checkRevision(keySpace, revision);
+            if (wrong.isPresent()) {
+                return KvResult.failed(wrong.get());
+            }
+            keySpace.scan(range, revision, true, version -> {
+                visitor.accept(version.toMessage());
+                return true;
+            });
+            return KvResult.of(keySpace.revision());
         });
     }
 

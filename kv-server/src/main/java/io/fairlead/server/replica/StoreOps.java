@@ -103,21 +103,9 @@ public final class StoreOps {
                 .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
     }
 
-    /** Passes the keys of a bounded range at one revision to {@code visitor}, and holds only a page of them at a time. */
+    /** Passes the keys of a range at one revision to {@code visitor}. Throws a {@link RefusedException} if it cannot be read. */
     public static void scan(KvStore store, KeyRange range, long revision, Consumer<KeyValue> visitor) {
-        RangeRequest.Builder rest = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFrom(range.from()))
-                .setRangeEnd(ByteString.copyFrom(requireNonNull(range.to())))
-                .setRevision(revision);
-        while (true) {
-            RangeResponse page = RefusedException.throwIfError(store.page(rest.build(), 256 << 10))
-                    .toMessage(ResponseHeader.getDefaultInstance(), RangeResponse.parser());
-            page.getKvsList().forEach(visitor);
-            if (!page.getMore()) {
-                return;
-            }
-            rest.setKey(page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1])));
-        }
+        RefusedException.throwIfError(store.scan(range, revision, visitor));
     }
 
     /**

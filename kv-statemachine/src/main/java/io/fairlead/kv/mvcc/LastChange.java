@@ -1,13 +1,12 @@
 package io.fairlead.kv.mvcc;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.rocks.BoundedIterator;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
  * Finds the revision of the last put or deletion in key ranges.
@@ -66,11 +65,9 @@ public final class LastChange {
     private void addDeletions(KeyRange range) {
         KvDatabase db = view.database();
         byte[] to = range.to();
-        // Without the bound, a search would pass over all that a compaction has deleted of other keys.
-        try (Slice end = to == null ? null : new Slice(Records.historyFrom(to));
-                ReadOptions options = new ReadOptions(view.readOptions());
-                RocksIterator history =
-                        db.iterator(Family.HISTORY, end == null ? options : options.setIterateUpperBound(end))) {
+        try (BoundedIterator inRange = new BoundedIterator(
+                db, Family.HISTORY, view.readOptions(), to == null ? null : Records.historyFrom(to))) {
+            RocksIterator history = inRange.get();
             history.seek(Records.historyFrom(range.from()));
             byte[] previous = null;
             while (db.isValid(history) && note(Records.getLong(history.value(), 0))) {

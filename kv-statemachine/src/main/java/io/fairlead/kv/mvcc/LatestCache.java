@@ -57,11 +57,6 @@ final class LatestCache {
         return false;
     }
 
-    /** Tells if the key is known to have no version; the other accessors say nothing then. */
-    boolean isAbsent() {
-        return slots[found + MOD] == ABSENT;
-    }
-
     long modRevision() {
         return slots[found + MOD];
     }

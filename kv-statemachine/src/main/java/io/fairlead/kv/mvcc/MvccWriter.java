@@ -6,6 +6,7 @@ import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.Revision;
 import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.rocks.BatchBuffer;
+import io.fairlead.kv.rocks.BoundedIterator;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
@@ -35,6 +37,7 @@ public final class MvccWriter implements KeySpace {
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
     private static final int MAX_PENDING = 10_000;
+    private static final int ABSENT_CACHE_BYTES = 1 << 20;
 
     /** Keys of a range are deleted so many at a time. */
     private static final int DELETED_AT_ONCE = 1_000;
@@ -45,6 +48,10 @@ public final class MvccWriter implements KeySpace {
     private final Attachments attachments;
     private final KeyAccount account;
     private final LatestCache cache;
+
+    /** Keys that were not found. It is separate and small, because most of them are never created. */
+    private final LatestCache absent = new LatestCache(ABSENT_CACHE_BYTES);
+
     private final HotVersions hot = new HotVersions();
     private final ReadBuffers buffers = new ReadBuffers();
     private final StoredVersion found = new StoredVersion();
@@ -60,6 +67,12 @@ public final class MvccWriter implements KeySpace {
     private ChangeBatch made;
     private int changes;
     private boolean alone;
+
+    /** A conditional write reads the same key several times. Null after the database has changed. */
+    private @Nullable LastRead lastRead;
+
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    private record LastRead(byte[] keyValue, int sub) {}
 
     /**
      * Goes on where the database ends.
@@ -307,6 +320,7 @@ public final class MvccWriter implements KeySpace {
         db.write(batch);
         batch.clear();
         pending.clear();
+        lastRead = null;
         attachments.written();
     }
 
@@ -387,12 +401,13 @@ public final class MvccWriter implements KeySpace {
     private PendingVersion committedVersion(byte[] key) {
         LatestCache.Name name = cache.nameOf(key);
         if (cache.find(name)) {
-            return cache.isAbsent()
-                    ? new PendingVersion(name)
-                    : new PendingVersion(
-                            name, cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
+            return new PendingVersion(
+                    name, cache.createRevision(), cache.modRevision(), cache.version(), cache.sub(), 0);
         }
-        if (buffers.hot(hot, key, Long.MAX_VALUE, found) || buffers.latest(db, null, key, false, found)) {
+        if (absent.find(name)) {
+            return new PendingVersion(name);
+        }
+        if (buffers.hot(hot, key, Long.MAX_VALUE, found) || readStored(key, false, found)) {
             return new PendingVersion(
                     name, found.createRevision(), found.modRevision(), found.version(), found.sub(), found.lease());
         }
@@ -426,6 +441,7 @@ public final class MvccWriter implements KeySpace {
         for (var entry : pending.entrySet()) {
             PendingVersion change = entry.getValue();
             change.writeTo(batch, entry.getKey());
+            absent.remove(change.name);
             if (change.isLive()) {
                 hot.put(entry.getKey(), change.bytes(), change.sub);
             } else {
@@ -447,6 +463,7 @@ public final class MvccWriter implements KeySpace {
      */
     public View freeze(StoreState state, List<Object> tables) {
         pending.clear();
+        lastRead = null;
         buffers.trim();
         committed = new View(db, state, counts, hot, tables);
         return committed;
@@ -465,14 +482,29 @@ public final class MvccWriter implements KeySpace {
             return true;
         }
         LatestCache.Name name = cache.nameOf(key);
-        if (cache.find(name) && cache.isAbsent()) {
+        if (absent.find(name)) {
             return false;
         }
-        if (buffers.latest(db, null, key, withValue, target)) {
+        if (readStored(key, withValue, target)) {
             return true;
         }
-        cache.putAbsent(name); // Who creates a key mostly asks for it before, and who waits for one asks again.
+        absent.putAbsent(name); // Who creates a key mostly asks for it before, and who waits for one asks again.
         return false;
+    }
+
+    private boolean readStored(byte[] key, boolean withValue, StoredVersion target) {
+        LastRead last = lastRead;
+        if (last != null) {
+            target.read(last.keyValue, 0, last.keyValue.length, last.sub, false);
+            if (target.compareKey(key) == 0) {
+                return true;
+            }
+        }
+        boolean isLive = buffers.latest(db, null, key, withValue, target);
+        if (isLive && !target.isValueElsewhere() && target.valueLength() <= Records.MAX_INLINE_VALUE_BYTES) {
+            lastRead = new LastRead(target.toBytes(), target.sub());
+        }
+        return isLive;
     }
 
     @Override
@@ -489,7 +521,8 @@ public final class MvccWriter implements KeySpace {
         StoredVersion stored = new StoredVersion();
         StoredVersion changed = new StoredVersion();
         Map.Entry<byte[], PendingVersion> next = mine.hasNext() ? mine.next() : null;
-        try (RocksIterator keys = db.iterator(Family.KEY, null)) {
+        try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, null, range.to())) {
+            RocksIterator keys = inRange.get();
             keys.seek(range.from());
             boolean hasStored = readStored(keys, range, withValues, stored);
             while (hasStored || next != null) {

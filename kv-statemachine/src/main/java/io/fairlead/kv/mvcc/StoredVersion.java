@@ -1,6 +1,8 @@
 package io.fairlead.kv.mvcc;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.wire.ProtoReader;
 import io.fairlead.kv.wire.ProtoWriter;
 import java.util.Arrays;
@@ -129,6 +131,18 @@ public final class StoredVersion {
     /** A copy of the serialized key-value. */
     public byte[] toBytes() {
         return Arrays.copyOfRange(bytes, offset, offset + length);
+    }
+
+    /** A copy as a message. The value must have been read. */
+    public KeyValue toMessage() {
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFrom(bytes, keyOffset, keyLength))
+                .setValue(valueLength == 0 ? ByteString.EMPTY : ByteString.copyFrom(bytes, valueOffset, valueLength))
+                .setCreateRevision(createRevision)
+                .setModRevision(modRevision)
+                .setVersion(version)
+                .setLease(lease)
+                .build();
     }
 
     /** A copy of the serialized key-value without its value. */

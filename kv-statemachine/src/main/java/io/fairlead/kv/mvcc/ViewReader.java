@@ -1,9 +1,9 @@
 package io.fairlead.kv.mvcc;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.rocks.BoundedIterator;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
@@ -84,12 +84,10 @@ public final class ViewReader implements KeySpace {
 
     private void scanPresent(KeyRange range, boolean withValues, Visitor visitor) {
         StoredVersion version = new StoredVersion();
-        try (RocksIterator keys = db.iterator(Family.KEY, at)) {
+        try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, at, range.to())) {
+            RocksIterator keys = inRange.get();
             for (keys.seek(range.from()); db.isValid(keys); keys.next()) {
                 buffers.latest(db, at, keys, false, version);
-                if (!version.isInside(range)) {
-                    return;
-                }
                 if (withValues && version.isValueElsewhere()) {
                     buffers.change(db, at, version.modRevision(), version.sub(), version);
                 }
@@ -143,19 +141,9 @@ public final class ViewReader implements KeySpace {
     /** Counts the live keys from a key to another as of a state; null for now, and for no end. */
     static long countKeys(KvDatabase db, @Nullable ReadOptions at, byte[] from, byte @Nullable [] to) {
         long count = 0;
-        byte[] key = new byte[64];
-        try (RocksIterator keys = db.iterator(Family.KEY, at)) {
+        try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, at, to)) {
+            RocksIterator keys = inRange.get();
             for (keys.seek(from); db.isValid(keys); keys.next()) {
-                if (to != null) {
-                    int length = keys.key(key);
-                    if (length > key.length) {
-                        key = new byte[length];
-                        keys.key(key);
-                    }
-                    if (Arrays.compareUnsigned(key, 0, length, to, 0, to.length) >= 0) {
-                        break;
-                    }
-                }
                 count++;
             }
         }
@@ -184,8 +172,12 @@ public final class ViewReader implements KeySpace {
         }
 
         void run() {
-            try (RocksIterator keys = db.iterator(Family.KEY, at);
-                    RocksIterator history = db.iterator(Family.HISTORY, at)) {
+            byte[] to = range.to();
+            try (BoundedIterator keysInRange = new BoundedIterator(db, Family.KEY, at, to);
+                    BoundedIterator historyInRange =
+                            new BoundedIterator(db, Family.HISTORY, at, to == null ? null : Records.historyFrom(to))) {
+                RocksIterator keys = keysInRange.get();
+                RocksIterator history = historyInRange.get();
                 keys.seek(range.from());
                 history.seek(Records.historyFrom(range.from()));
                 boolean hasLive = readLive(keys);

@@ -62,12 +62,13 @@ public final class KvDatabase {
     private final ReadOptions newest;
     private final ReadOptions persisted;
     private final ReadOptions uncached;
-    private final long keyFilterBytes;
+    private final long largeMemtableBytes;
     private volatile boolean obsolete;
     private volatile boolean isDamaged;
 
     private KvDatabase(Path directory, KvOptions options) throws RocksDBException {
         this.directory = directory;
+        largeMemtableBytes = options.memtableBytes();
         LRUCache cache = own(new LRUCache(options.blockCacheBytes()));
         BloomFilter filter = own(new BloomFilter(10));
         DBOptions dbOptions = own(new DBOptions())
@@ -83,8 +84,7 @@ public final class KvDatabase {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, own(new ColumnFamilyOptions())));
         for (Family family : FAMILIES) {
-            descriptors.add(
-                    new ColumnFamilyDescriptor(family.columnName(), familyOptions(family, options, cache, filter)));
+            descriptors.add(new ColumnFamilyDescriptor(family.columnName(), familyOptions(family, cache, filter)));
         }
         handles = new ArrayList<>();
         try {
@@ -100,7 +100,6 @@ public final class KvDatabase {
         newest = own(new ReadOptions());
         persisted = own(new ReadOptions()).setReadTier(ReadTier.PERSISTED_TIER);
         uncached = own(new ReadOptions()).setFillCache(false);
-        keyFilterBytes = (long) (options.memtableBytes() * KEY_FILTER_SHARE);
     }
 
     /** Opens a database, or makes an empty one. */
@@ -112,21 +111,28 @@ public final class KvDatabase {
         }
     }
 
-    private ColumnFamilyOptions familyOptions(Family family, KvOptions options, LRUCache cache, BloomFilter filter) {
-        boolean large = family == Family.REV || family == Family.KEY;
+    /** A new key or lease is looked for first. Without a filter, that searches every memory table and level. */
+    private static boolean hasFilter(Family family) {
+        return family == Family.KEY || family == Family.LEASE;
+    }
+
+    private long memtableBytes(Family family) {
+        return family == Family.REV || family == Family.KEY ? largeMemtableBytes : largeMemtableBytes / 2;
+    }
+
+    private ColumnFamilyOptions familyOptions(Family family, LRUCache cache, BloomFilter filter) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setBlockSize(8 << 10)
                 .setFormatVersion(6);
-        if (family == Family.KEY) {
+        if (hasFilter(family)) {
             table.setFilterPolicy(filter);
         }
         return own(family == Family.REV ? writtenOnce() : new ColumnFamilyOptions())
                 .setTableFormatConfig(table)
-                // A key that is new is looked for first, which would be a walk through every memory table.
-                .setMemtableWholeKeyFiltering(family == Family.KEY)
-                .setMemtablePrefixBloomSizeRatio(family == Family.KEY ? KEY_FILTER_SHARE : 0)
-                .setWriteBufferSize(large ? options.memtableBytes() : options.memtableBytes() / 2)
+                .setMemtableWholeKeyFiltering(hasFilter(family))
+                .setMemtablePrefixBloomSizeRatio(hasFilter(family) ? KEY_FILTER_SHARE : 0)
+                .setWriteBufferSize(memtableBytes(family))
                 .setMaxWriteBufferNumber(4)
                 // A block counts toward the quota as soon as it is allocated.
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
@@ -284,7 +290,7 @@ public final class KvDatabase {
     }
 
     /**
-     * About the bytes that are neither overwritten nor deleted. Leaves out the memory table's key filter, and the newest block of
+     * About the bytes that are neither overwritten nor deleted. Leaves out the filters of the memory tables, and the newest block of
      * each memory table: it may be nearly empty, and whether RocksDB has allocated it depends on the thread that wrote.
      */
     public long liveBytes() {
@@ -305,7 +311,8 @@ public final class KvDatabase {
         try {
             for (Family family : FAMILIES) {
                 long table = db.getLongProperty(handle(family), "rocksdb.size-all-mem-tables");
-                table -= family == Family.KEY && table > keyFilterBytes ? keyFilterBytes : 0;
+                long filterBytes = hasFilter(family) ? (long) (memtableBytes(family) * KEY_FILTER_SHARE) : 0;
+                table -= table > filterBytes ? filterBytes : 0;
                 bytes += table > ARENA_BLOCK_BYTES ? table - ARENA_BLOCK_BYTES : table;
             }
             return bytes;

@@ -3,6 +3,7 @@ package io.fairlead.kv.table;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.auth.AttachedKeys;
 import io.fairlead.kv.mvcc.View;
+import io.fairlead.kv.rocks.BoundedIterator;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
 import java.util.function.Predicate;
@@ -58,10 +59,11 @@ public final class LeaseReader implements AttachedKeys {
 
     /** Shows the keys of a lease from {@code from} on. */
     void scanKeys(long id, byte[] from, Predicate<byte[]> visitor) {
-        try (RocksIterator keys = db.iterator(Family.ATTACHED, at)) {
+        byte[] end = id == Long.MAX_VALUE ? null : LeaseRecords.key(id + 1);
+        try (BoundedIterator ofLease = new BoundedIterator(db, Family.ATTACHED, at, end)) {
+            RocksIterator keys = ofLease.get();
             for (keys.seek(LeaseRecords.attachedKey(id, from)); db.isValid(keys); keys.next()) {
-                byte[] record = keys.key();
-                if (LeaseRecords.id(record) != id || !visitor.test(LeaseRecords.keyOfAttached(record))) {
+                if (!visitor.test(LeaseRecords.keyOfAttached(keys.key()))) {
                     return;
                 }
             }

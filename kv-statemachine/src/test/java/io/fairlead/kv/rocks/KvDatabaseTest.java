@@ -36,6 +36,23 @@ class KvDatabaseTest {
         }
     }
 
+    @Test
+    void a_bounded_iterator_ends_before_its_bound() {
+        KvDatabase db = KvDatabase.open(directory, KvOptions.defaults());
+        try {
+            change(db, 1);
+            change(db, 2);
+            try (BoundedIterator bounded = new BoundedIterator(db, Family.REV, null, new byte[] {2})) {
+                bounded.get().seekToFirst();
+                assertThat(bounded.get().key()).containsExactly(1);
+                bounded.get().next();
+                assertThat(db.isValid(bounded.get())).isFalse();
+            }
+        } finally {
+            db.release();
+        }
+    }
+
     private static void change(KvDatabase db, int revision) {
         BatchBuffer batch = db.newBatch();
         batch.put(Family.REV, new byte[] {(byte) revision}, new byte[100]);
