@@ -267,19 +267,36 @@ public final class Catalog {
 
     /** The stored instances in a scope, in no order. A scope is a node's name, an agent's address or {@link #ANY_HOST}. */
     public Stream<RegisteredInstance> inScope(String scope) {
-        return search(CatalogTerms.all(scope), scope);
+        return scope.equals(ANY_HOST)
+                ? snapshot.servicesAndNodes()
+                        .filter(service ->
+                                includes(service.instances().iterator().next().instance()))
+                        .flatMap(Service::unlinked)
+                : search(CatalogTerms.all(scope), scope);
     }
 
     /** The stored instances in a scope that have a service id. Different services can use the same one. */
     public Stream<RegisteredInstance> withServiceId(String scope, String id) {
-        return search(CatalogTerms.service(scope, id), scope)
-                .filter(one -> one.instance().serviceId().equals(id));
+        Stream<RegisteredInstance> linked = search(CatalogTerms.service(scope, id), scope)
+                .filter(one -> one.instance().node() != null
+                        && one.instance().serviceId().equals(id));
+        return Stream.concat(linked, unlinkedWithId(scope, id));
+    }
+
+    private Stream<RegisteredInstance> unlinkedWithId(String scope, String id) {
+        return search(CatalogTerms.service(ANY_HOST, id), scope)
+                .filter(one ->
+                        one.instance().node() == null && one.instance().id().equals(id));
     }
 
     /** The stored instances in a scope that answer to a check id. */
     public Stream<RegisteredInstance> withCheckId(String scope, String id) {
-        return search(CatalogTerms.check(scope, id), scope)
-                .filter(one -> CatalogChecks.ids(one.instance()).contains(id));
+        Stream<RegisteredInstance> indexed = search(CatalogTerms.check(scope, id), scope)
+                .filter(one -> !CatalogChecks.isImplicitId(one.instance(), id)
+                        && CatalogChecks.ids(one.instance()).contains(id));
+        return id.startsWith(CatalogChecks.DEFAULT_ID_PREFIX)
+                ? Stream.concat(indexed, unlinkedWithId(scope, id.substring(CatalogChecks.DEFAULT_ID_PREFIX.length())))
+                : indexed;
     }
 
     private Stream<RegisteredInstance> search(int term, String scope) {

@@ -14,6 +14,9 @@ public final class CatalogChecks {
     /** The id of the check that says that a node's agent is alive. */
     public static final String SERF_HEALTH = "serfHealth";
 
+    /** With the service id after it, the id of a check that has no other. */
+    static final String DEFAULT_ID_PREFIX = "service:";
+
     private static final String NODE_MAINTENANCE = "_node_maintenance";
     private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
     private static final Comparator<Check> BY_ID = Comparator.comparing(Check::id, String.CASE_INSENSITIVE_ORDER);
@@ -79,7 +82,7 @@ public final class CatalogChecks {
     }
 
     private static String defaultId(Instance instance) {
-        return "service:" + instance.serviceId();
+        return DEFAULT_ID_PREFIX + instance.serviceId();
     }
 
     private static boolean isNode(Instance instance) {
@@ -102,6 +105,18 @@ public final class CatalogChecks {
                 .filter(check -> presented(instance, check).id().equals(id))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Whether an instance answers to a check id because it has no node, regardless of its checks. */
+    static boolean isImplicitId(Instance instance, String id) {
+        return instance.node() == null && id.equals(defaultId(instance));
+    }
+
+    /** Whether an instance has neither a stored check nor the one for maintenance mode. */
+    static boolean hasOnlyDefaultId(Instance instance) {
+        return instance.checks().isEmpty()
+                && instance.override() == null
+                && instance.status() != InstanceStatus.DRAINING;
     }
 
     /** The check ids that a record answers to. An instance without a node takes heartbeats even if it has no check. */

@@ -1,19 +1,22 @@
 package io.fairlead.server.service.registry;
 
-import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The terms by which {@link Catalog} finds instances in the {@link TermIndex}. Ids are indexed within a scope, because
- * thousands of hosts can use the same id, and one host can have thousands of ids.
+ * The terms by which {@link Catalog} finds instances in a snapshot. Only their hashes are kept, so callers must verify
+ * what they find. Ids are indexed within a scope, because thousands of hosts can use the same id, and one host can have
+ * thousands of ids.
+ *
+ * <p>Most instances have no link to a node, and only two terms: their host, and their id within {@link
+ * Catalog#ANY_HOST}. The second also finds them within their host, and by their default check id.
  */
 final class CatalogTerms {
     private static final int[] NONE = {};
 
     private CatalogTerms() {}
 
-    /** The instances in a scope, which is a node's name, an agent's address or {@link Catalog#ANY_HOST}. */
+    /** The instances in a scope, which is a node's name or an agent's address. */
     static int all(String scope) {
         return hash(1, scope, "");
     }
@@ -53,12 +56,25 @@ final class CatalogTerms {
         if (!Catalog.includes(instance)) {
             return NONE;
         }
-        List<String> checkIds = CatalogChecks.ids(instance);
+        String node = instance.nodeName();
+        if (instance.node() == null
+                && CatalogChecks.hasOnlyDefaultId(instance)
+                && instance.host().equals(node)) {
+            int ofHost = all(node);
+            int ofId = service(Catalog.ANY_HOST, instance.id());
+            return ofHost == ofId ? new int[] {ofHost} : new int[] {ofHost, ofId};
+        }
         IntStream.Builder terms = IntStream.builder();
-        scopesOf(instance).forEach(scope -> {
-            terms.add(all(scope)).add(service(scope, instance.serviceId()));
-            checkIds.forEach(id -> terms.add(check(scope, id)));
-        });
+        if (instance.node() == null) {
+            terms.add(all(node)).add(service(Catalog.ANY_HOST, instance.id()));
+        } else {
+            scopesOf(instance).forEach(scope -> terms.add(all(scope)).add(service(scope, instance.serviceId())));
+        }
+        for (String id : CatalogChecks.ids(instance)) {
+            if (!CatalogChecks.isImplicitId(instance, id)) {
+                scopesOf(instance).forEach(scope -> terms.add(check(scope, id)));
+            }
+        }
         if (!instance.host().equals(instance.nodeName())
                 && (instance.node() == null || !instance.node().inheritsAddress())) {
             terms.add(host(instance.host()));

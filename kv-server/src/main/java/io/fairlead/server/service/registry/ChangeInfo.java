@@ -13,12 +13,14 @@ public record ChangeInfo(long atMillis, String why, String by) {
     /** The reason of a registration. Most instances have it, and share this string. */
     static final String REGISTERED = "registered";
 
+    private static final Interner<String> AUTHORS = new Interner<>();
     private static final String AT = " at ";
 
     /** Fills in what JSON omits. */
     public ChangeInfo {
         why = REGISTERED.equals(why) ? REGISTERED : Objects.requireNonNullElse(why, "");
         by = Objects.requireNonNullElse(by, "");
+        by = AUTHORS.share(by, by.hashCode(), by.length());
     }
 
     /** A change by a client. {@code user} is empty if authentication is disabled. */

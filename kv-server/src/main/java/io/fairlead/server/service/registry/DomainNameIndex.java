@@ -1,13 +1,8 @@
 package io.fairlead.server.service.registry;
 
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,44 +25,29 @@ public final class DomainNameIndex {
             .thenComparing(key -> hasUpperCase(key.group()));
 
     private final RegistrySnapshot snapshot;
-    private final Map<String, ServiceKey> owners = new HashMap<>();
 
-    /** A set of all parent domains would grow with the square of the number of dots in a name. */
-    private final NavigableSet<String> reversedNames = new TreeSet<>();
-
-    /** Indexes the services of a snapshot. The name of one that a filter hides does not pass to another. */
+    /** The names of a snapshot. The name of a service that a filter hides does not pass to another. */
     public DomainNameIndex(RegistrySnapshot snapshot) {
         this.snapshot = snapshot;
-        Set<String> tied = new HashSet<>();
-        for (Service service : snapshot.unfiltered().services()) {
-            String spelled = spelledNameOf(service.key());
-            String name = spelled.toLowerCase(Locale.ROOT);
-            claim(name, service.key(), tied);
-            if (!spelled.equals(name)) {
-                claim(spelled, service.key(), tied);
-            }
-        }
-        tied.forEach(owners::remove);
-        owners.values().removeIf(key -> snapshot.find(key) == null);
-        owners.keySet().forEach(name -> reversedNames.add(reversed(name)));
     }
 
-    private void claim(String name, ServiceKey key, Set<String> tied) {
-        ServiceKey rival = owners.get(name);
-        int order = rival == null ? -1 : MOST_LITERAL_FIRST.compare(key, rival);
-        if (order < 0) {
-            owners.put(name, key);
-            tied.remove(name);
-        } else if (order == 0) {
-            tied.add(name);
-        }
+    /** The visible owner of a name, which is in lower case or spelled as its service's. */
+    private @Nullable ServiceKey exactOwner(String name) {
+        String lowerCase = name.toLowerCase(Locale.ROOT);
+        List<ServiceKey> rivals = snapshot.names()
+                .named(lowerCase)
+                .filter(key -> name.equals(lowerCase) || name.equals(spelledNameOf(key)))
+                .sorted(MOST_LITERAL_FIRST)
+                .toList();
+        boolean isTied = rivals.size() > 1 && MOST_LITERAL_FIRST.compare(rivals.get(0), rivals.get(1)) == 0;
+        return rivals.isEmpty() || isTied || snapshot.find(rivals.get(0)) == null ? null : rivals.get(0);
     }
 
     /** The services that would lose their name if a service were added; none if it exists already. */
     static Stream<ServiceKey> displacedBy(ServiceKey added, RegistrySnapshot snapshot) {
         return snapshot.find(added) != null
                 ? Stream.empty()
-                : snapshot.named(nameOf(added)).filter(rival -> MOST_LITERAL_FIRST.compare(added, rival) <= 0);
+                : snapshot.names().named(nameOf(added)).filter(rival -> MOST_LITERAL_FIRST.compare(added, rival) <= 0);
     }
 
     private static long dots(String name) {
@@ -89,15 +69,15 @@ public final class DomainNameIndex {
         return key.service() + "." + group + key.namespace() + "." + ZONE;
     }
 
-    /** The snapshot that this index was built from. */
+    /** The snapshot whose names these are. */
     public RegistrySnapshot snapshot() {
         return snapshot;
     }
 
     /** The key of the service that a name belongs to; null if there is none. The exact spelling comes first. */
     public @Nullable ServiceKey owner(String name) {
-        ServiceKey exact = owners.get(name);
-        return exact == null ? owners.get(name.toLowerCase(Locale.ROOT)) : exact;
+        ServiceKey exact = exactOwner(name);
+        return exact == null && hasUpperCase(name) ? exactOwner(name.toLowerCase(Locale.ROOT)) : exact;
     }
 
     /** The service of a name; null if there is none. */
@@ -108,12 +88,11 @@ public final class DomainNameIndex {
 
     /** Whether a lower-case name is the zone or a parent domain of a service. */
     public boolean isParentDomain(String name) {
-        String suffix = reversed("." + name);
-        String first = reversedNames.ceiling(suffix);
-        return name.equals(ZONE) || (first != null && first.startsWith(suffix));
-    }
-
-    private static String reversed(String name) {
-        return new StringBuilder(name).reverse().toString();
+        return name.equals(ZONE)
+                || snapshot.names()
+                        .below(name)
+                        .filter(key -> snapshot.find(key) != null)
+                        .anyMatch(key -> exactOwner(nameOf(key)) != null
+                                || (spelledNameOf(key).endsWith("." + name) && exactOwner(spelledNameOf(key)) != null));
     }
 }

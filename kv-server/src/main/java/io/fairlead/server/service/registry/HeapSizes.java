@@ -4,15 +4,18 @@ import static io.fairlead.server.limits.IndexAllowance.sizeOf;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the heap that a member spends on instances and services, including what other code keeps for each. */
+/** Estimates the heap that a member spends on instances and services, including what other code keeps for each. Values
+ * that instances share are counted for each of them. */
 final class HeapSizes {
-    /** The records, the place in the service, and the key and a few terms in the {@link TermIndex}. */
+    /** The records, the place in the service, and two {@link CatalogTerms}. */
     private static final int INSTANCE_BYTES = 224;
 
-    private static final int LEASE_BYTES = 96;
+    /** The timer on the leader. */
+    private static final int LEASE_BYTES = 40;
 
     /** A task of the leader, with its key and its place in the schedule. */
     private static final int TASK_BYTES = 256;
@@ -39,7 +42,7 @@ final class HeapSizes {
                 + of(instance.extras())
                 + (registered.lease() == 0 ? 0 : LEASE_BYTES)
                 + (instance.silence() == null ? 0 : TASK_BYTES);
-        if (!instance.service().equals(ServiceKey.of(instance.service()).service())) {
+        if (!instance.service().equals(instance.service().toLowerCase(Locale.ROOT))) {
             bytes += sizeOf(instance.service());
         }
         HealthCheck check = instance.check();
@@ -71,7 +74,7 @@ final class HeapSizes {
     }
 
     private static long of(Map<String, String> entries) {
-        return PackedMap.of(entries).heapBytes();
+        return entries.isEmpty() ? 0 : PackedMap.of(entries).heapBytes();
     }
 
     /** The size of a check with its result. */

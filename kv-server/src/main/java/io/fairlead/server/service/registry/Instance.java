@@ -242,11 +242,32 @@ public record Instance(
 
     /** An equal instance that uses the strings of its service's key instead of its own copies. */
     Instance sharingNames(ServiceKey names) {
-        return toBuilder()
-                .namespace(names.namespace())
-                .group(names.group())
-                .service(service.equals(names.service()) ? names.service() : service)
-                .build();
+        return new Instance(
+                names.namespace(),
+                names.group(),
+                service.equals(names.service()) ? names.service() : service,
+                id,
+                host.equals(id) ? id : host,
+                port,
+                securePort,
+                status,
+                override,
+                healthy,
+                weight,
+                zone,
+                metadata,
+                ttlSeconds,
+                silence,
+                check,
+                checks,
+                extras,
+                registeredMillis,
+                upMillis,
+                change,
+                overrides,
+                reported,
+                node,
+                nodeDown);
     }
 
     /** A builder initialized from this instance. */

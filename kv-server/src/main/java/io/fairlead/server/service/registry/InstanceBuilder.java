@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 @JsonPOJOBuilder(withPrefix = "")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public final class InstanceBuilder {
+    private static final Interner<String> ZONES = new Interner<>();
     private static final ChangeInfo NO_CHANGE = new ChangeInfo(0, "", "");
 
     private String namespace = InstanceKey.DEFAULT_NAMESPACE;
@@ -167,7 +168,7 @@ public final class InstanceBuilder {
     /** See {@link Instance#zone}. */
     @JsonProperty
     public InstanceBuilder zone(String value) {
-        zone = value;
+        zone = ZONES.share(value, value.hashCode(), value.length());
         return this;
     }
 

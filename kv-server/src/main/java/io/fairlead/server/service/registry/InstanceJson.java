@@ -61,6 +61,12 @@ public final class InstanceJson {
      * @throws IllegalArgumentException if the JSON is not a valid instance; the message gives the location and cause
      */
     public static Instance read(byte[] json) {
+        Instance common = CompactInstanceParser.parse(json);
+        return common == null ? bind(json) : common;
+    }
+
+    /** Parses an instance of any form. */
+    static Instance bind(byte[] json) {
         try {
             @Nullable Instance instance = Json.MAPPER.readValue(json, Instance.class);
             if (instance == null) {

@@ -70,6 +70,14 @@ public record InstanceKey(String namespace, String group, String service, String
         return isNode(namespace, group);
     }
 
+    /** Whether this is the key of an instance. */
+    boolean isOf(Instance instance) {
+        return id.equals(instance.id())
+                && service.equals(instance.service().toLowerCase(Locale.ROOT))
+                && group.equals(instance.group())
+                && namespace.equals(instance.namespace());
+    }
+
     static boolean isNode(String namespace, String group) {
         return namespace.equals(NODES) && group.equals(NODES);
     }
@@ -137,7 +145,10 @@ public record InstanceKey(String namespace, String group, String service, String
         InstanceKey parsed =
                 new InstanceKey(unescape(names[0]), unescape(names[1]), unescape(names[2]), unescape(names[3]));
         // A second spelling of a key could replace or remove the instance of the first.
-        if (!parsed.path().equals(path) || !key.isValidUtf8()) {
+        boolean isCanonical = path.indexOf('%') < 0
+                ? parsed.service.equals(names[2])
+                : parsed.path().equals(path);
+        if (!isCanonical || !key.isValidUtf8()) {
             throw new IllegalArgumentException(
                     "the key must be UTF-8, with the service name in lower case and each % escaped as %25");
         }

@@ -203,7 +203,7 @@ final class InstanceLoader {
      */
     static RegisteredInstance read(InstanceKey key, KeyValue keyValue) {
         Instance instance = InstanceJson.read(keyValue.getValue().toByteArray());
-        if (!instance.key().equals(key)) {
+        if (!key.isOf(instance)) {
             throw new IllegalArgumentException("the value belongs to another instance");
         }
         return new RegisteredInstance(

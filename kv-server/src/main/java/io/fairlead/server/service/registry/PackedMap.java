@@ -3,8 +3,11 @@ package io.fairlead.server.service.registry;
 import io.fairlead.server.limits.IndexAllowance;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -12,26 +15,64 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map, sorted by name, that keeps all its text in one string. An entry costs 8 bytes in addition to its
- * text, where one of a {@link TreeMap} costs about 130.
+ * An immutable map, sorted by name, that keeps its names in one string and its values in another. An entry costs 8
+ * bytes in addition to its text, where one of a {@link TreeMap} costs about 130. The instances of a fleet mostly have
+ * the same names, and often the same values, so small maps share them.
  */
 final class PackedMap extends AbstractMap<String, String> {
-    private static final PackedMap EMPTY = new PackedMap(new TreeMap<>());
+    private static final Interner<Layout> LAYOUTS = new Interner<>();
+    private static final Interner<PackedMap> MAPS = new Interner<>();
+    private static final PackedMap EMPTY = new PackedMap(new Layout("", new int[0]), "");
 
-    private final String text;
+    private final Layout layout;
+    private final String values;
 
-    /** Where each name and each value ends in the text. */
-    private final int[] ends;
+    private static final class Layout {
+        final String names;
 
-    private PackedMap(SortedMap<String, String> entries) {
-        StringBuilder all = new StringBuilder();
-        ends = new int[2 * entries.size()];
-        int next = 0;
-        for (Entry<String, String> entry : entries.entrySet()) {
-            ends[next++] = all.append(entry.getKey()).length();
-            ends[next++] = all.append(entry.getValue()).length();
+        /** For each entry, where its name ends and where its value ends. */
+        final int[] ends;
+
+        Layout(String names, int[] ends) {
+            this.names = names;
+            this.ends = ends;
         }
-        text = all.toString();
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other == this
+                    || (other instanceof Layout layout
+                            && names.equals(layout.names)
+                            && Arrays.equals(ends, layout.ends));
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * names.hashCode() + Arrays.hashCode(ends);
+        }
+    }
+
+    private PackedMap(Layout layout, String values) {
+        this.layout = layout;
+        this.values = values;
+    }
+
+    /** A map of alternating names and values. The names must be distinct and in order. */
+    static PackedMap ofSorted(List<String> parts) {
+        if (parts.isEmpty()) {
+            return EMPTY;
+        }
+        StringBuilder names = new StringBuilder();
+        StringBuilder values = new StringBuilder();
+        int[] ends = new int[parts.size()];
+        for (int i = 0; i < ends.length; i++) {
+            ends[i] = (i % 2 == 0 ? names : values).append(parts.get(i)).length();
+        }
+        Layout layout = new Layout(names.toString(), ends);
+        int hash = layout.hashCode();
+        int length = names.length() + 4 * ends.length;
+        PackedMap map = new PackedMap(LAYOUTS.share(layout, hash, length), values.toString());
+        return MAPS.share(map, 31 * hash + map.values.hashCode(), length + values.length());
     }
 
     /** Sorts entries so that all members and responses have the same order. Drops entries with null values. */
@@ -46,20 +87,28 @@ final class PackedMap extends AbstractMap<String, String> {
                 sorted.put(name, text);
             }
         });
-        return sorted.isEmpty() ? EMPTY : new PackedMap(sorted);
+        List<String> parts = new ArrayList<>(2 * sorted.size());
+        sorted.forEach((name, value) -> Collections.addAll(parts, name, value));
+        return ofSorted(parts);
     }
 
     long heapBytes() {
-        return ends.length == 0 ? 0 : 32 + IndexAllowance.sizeOf(text) + IndexAllowance.sizeOfArray(4L * ends.length);
+        return isEmpty()
+                ? 0
+                : 56
+                        + IndexAllowance.sizeOf(layout.names)
+                        + IndexAllowance.sizeOf(values)
+                        + IndexAllowance.sizeOfArray(4L * layout.ends.length);
     }
 
     private String part(int index) {
-        return text.substring(index == 0 ? 0 : ends[index - 1], ends[index]);
+        return (index % 2 == 0 ? layout.names : values)
+                .substring(index < 2 ? 0 : layout.ends[index - 2], layout.ends[index]);
     }
 
     @Override
     public int size() {
-        return ends.length / 2;
+        return layout.ends.length / 2;
     }
 
     @Override
@@ -101,7 +150,7 @@ final class PackedMap extends AbstractMap<String, String> {
 
                     @Override
                     public boolean hasNext() {
-                        return next < ends.length;
+                        return next < layout.ends.length;
                     }
 
                     @Override
@@ -117,7 +166,7 @@ final class PackedMap extends AbstractMap<String, String> {
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof PackedMap packed
-                ? text.equals(packed.text) && Arrays.equals(ends, packed.ends)
+                ? values.equals(packed.values) && layout.equals(packed.layout)
                 : super.equals(other);
     }
 

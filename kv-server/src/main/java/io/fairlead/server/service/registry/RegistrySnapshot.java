@@ -5,10 +5,11 @@ import io.fairlead.kv.RestoredRevisions;
 import io.fairlead.kv.auth.Rights;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -21,21 +22,40 @@ import org.jspecify.annotations.Nullable;
  * nodes} are found by their keys, but are not listed as services or instances.
  */
 public final class RegistrySnapshot {
-    /** A change copies only the shards of the services that it concerns. */
-    private static final int SHARDS = 128;
+    private static final Comparator<RegisteredInstance> BY_KEY = Comparator.<RegisteredInstance, String>comparing(
+                    one -> one.instance().id())
+            .thenComparing(one -> one.instance().service().toLowerCase(Locale.ROOT))
+            .thenComparing(one -> one.instance().namespace());
 
     static final RegistrySnapshot EMPTY = new RegistrySnapshot(
-            0, Collections.nCopies(SHARDS, ServiceShard.EMPTY), TermIndex.EMPTY, CatalogRevisions.at(0), 0, null);
+            0,
+            new RankedTree<>(Comparator.comparing(Service::key)),
+            ServiceNames.EMPTY,
+            new RankedTree<>(BY_KEY),
+            CatalogRevisions.at(0),
+            0,
+            null);
 
     private final long revision;
-    private final List<ServiceShard> shards;
-    private final TermIndex terms;
+
+    /** Ranked by the hash of the key. */
+    private final RankedTree<Service> services;
+
+    private final ServiceNames names;
+
+    /** Each instance of the catalog and each record of a node, once for each of its {@link CatalogTerms}. */
+    private final RankedTree<RegisteredInstance> terms;
+
     private final CatalogRevisions catalogRevisions;
     private final long heapBytes;
     private final @Nullable Filter filter;
 
     /** Makes a snapshot a view of those instances in a range of {@code source} that a user may read. */
     private record Filter(RegistrySnapshot source, Rights rights, KeyRange range) {
+        boolean includes(InstanceKey key) {
+            return ServiceKey.of(key).range().meets(range) && rights.mayRead(key.range());
+        }
+
         @Nullable Service find(ServiceKey key) {
             Service service = source.find(key);
             KeyRange keys = key.range();
@@ -55,41 +75,32 @@ public final class RegistrySnapshot {
 
     private RegistrySnapshot(
             long revision,
-            List<ServiceShard> shards,
-            TermIndex terms,
+            RankedTree<Service> services,
+            ServiceNames names,
+            RankedTree<RegisteredInstance> terms,
             CatalogRevisions catalogRevisions,
             long heapBytes,
             @Nullable Filter filter) {
         this.revision = revision;
-        this.shards = shards;
+        this.services = services;
+        this.names = names;
         this.terms = terms;
         this.catalogRevisions = catalogRevisions;
         this.heapBytes = heapBytes;
         this.filter = filter;
     }
 
-    /** Uses other bits of the hash than the maps do. */
-    private static int shardOf(ServiceKey key) {
-        return ((key.hashCode() * 0x9E37_79B9) >>> 16) % SHARDS;
-    }
-
-    private static boolean isNode(Service service) {
-        return InstanceKey.isNode(service.key().namespace(), service.key().group());
+    /** The services and the records of nodes, in no order. */
+    Stream<Service> servicesAndNodes() {
+        return filter == null
+                ? services.stream()
+                : names.overlapping(filter.rights.readable(filter.range))
+                        .map(filter::find)
+                        .filter(Objects::nonNull);
     }
 
     private Stream<Service> unsortedServices() {
-        return servicesAndNodes().filter(service -> !isNode(service));
-    }
-
-    private Stream<Service> servicesAndNodes() {
-        if (filter == null) {
-            return shards.stream().flatMap(shard -> shard.services().values().stream());
-        }
-        List<KeyRange> readable = filter.rights.readable(filter.range);
-        return shards.stream()
-                .flatMap(shard -> shard.candidates(readable).stream())
-                .map(filter::find)
-                .filter(Objects::nonNull);
+        return servicesAndNodes().filter(service -> !service.key().isNode());
     }
 
     /** See {@link HeapSizes}. */
@@ -119,19 +130,17 @@ public final class RegistrySnapshot {
 
     /** How many services there are. */
     public int size() {
-        return (int) unsortedServices().count();
+        return filter == null ? names.size() : (int) unsortedServices().count();
     }
 
     /** A service; null if it has no instances. */
     public @Nullable Service find(ServiceKey key) {
-        return filter == null ? shards.get(shardOf(key)).services().get(key) : filter.find(key);
+        return filter == null ? services.find(key.hashCode(), one -> one.key().compareTo(key)) : filter.find(key);
     }
 
-    /** The services that have a {@linkplain DomainNameIndex#nameOf domain name}, regardless of permissions. */
-    Stream<ServiceKey> named(String name) {
-        return shards.stream()
-                .flatMap(shard -> shard.named(name))
-                .filter(key -> !InstanceKey.isNode(key.namespace(), key.group()));
+    /** The keys of the services, regardless of permissions. */
+    ServiceNames names() {
+        return names;
     }
 
     /** An instance; null if there is none. */
@@ -158,14 +167,15 @@ public final class RegistrySnapshot {
 
     /** The records of all nodes, regardless of permissions. */
     Stream<RegisteredInstance> nodeRecords() {
-        return unfiltered()
-                .servicesAndNodes()
-                .filter(RegistrySnapshot::isNode)
-                .flatMap(service -> service.instances().stream());
+        return names.overlapping(List.of(InstanceKey.ofNodes("", true)))
+                .flatMap(key -> unfiltered().instances(key).stream());
     }
 
     /** The record of a node, regardless of permissions; null if there is none. */
     @Nullable RegisteredInstance nodeRecord(String name) {
+        if (services.size() == names.size()) {
+            return null; // No node has a record.
+        }
         boolean isValid = !name.isBlank() && Node.folded(name).length() <= RegistryLimits.NAME.max();
         return isValid ? unfiltered().find(InstanceKey.ofNode(name)) : null;
     }
@@ -180,7 +190,10 @@ public final class RegistrySnapshot {
 
     /** The instances that have one of {@link CatalogTerms}, and possibly others. */
     Stream<RegisteredInstance> search(int term) {
-        return terms.find(term).stream().map(this::find).filter(Objects::nonNull);
+        Stream<RegisteredInstance> found = terms.stream(term, any -> 1);
+        return filter == null
+                ? found
+                : found.filter(one -> filter.includes(one.instance().key()));
     }
 
     /**
@@ -191,7 +204,7 @@ public final class RegistrySnapshot {
         return rights.mayRead(range)
                 ? this
                 : new RegistrySnapshot(
-                        revision, shards, terms, catalogRevisions, heapBytes, new Filter(this, rights, range));
+                        revision, services, names, terms, catalogRevisions, heapBytes, new Filter(this, rights, range));
     }
 
     /** The snapshot that this is a view of, for shared indexes whose results are filtered again. */
@@ -215,11 +228,10 @@ public final class RegistrySnapshot {
     /** Builds the next snapshot from an existing one, sharing the unmodified services. <b>Threads:</b> one. */
     static final class Builder {
         private static final int REFERENCE_BYTES = 4;
-        private static final int MAP_ENTRY_BYTES = 40;
 
         private final RegistrySnapshot before;
-        private final TermIndex.Builder terms;
-        private final Map<ServiceKey, Changes> modified = new HashMap<>();
+        private final RankedTree<RegisteredInstance>.Editor terms;
+        private final Map<ServiceKey, Changes> modified = new LinkedHashMap<>();
         private final Map<ServiceKey, Long> lastChanges = new HashMap<>();
         private CatalogRevisions catalogRevisions;
         private long revision;
@@ -232,7 +244,7 @@ public final class RegistrySnapshot {
 
         Builder(RegistrySnapshot before) {
             this.before = before;
-            terms = new TermIndex.Builder(before.terms);
+            terms = before.terms.edit();
             revision = before.revision;
             catalogRevisions = before.catalogRevisions;
             heapBytes = before.heapBytes;
@@ -260,7 +272,10 @@ public final class RegistrySnapshot {
         void addShared(InstanceKey key, RegisteredInstance instance) {
             revision = Math.max(revision, instance.revision());
             changesOf(key).byId.put(instance.instance().id(), instance);
-            terms.add(CatalogTerms.of(instance), instance.instance().key());
+            for (int term : CatalogTerms.of(instance)) {
+                terms.add(term, instance);
+                copiedBytes += RankedTree.COPIED_BYTES;
+            }
             heapBytes += HeapSizes.of(instance);
         }
 
@@ -272,7 +287,10 @@ public final class RegistrySnapshot {
                     changes.byId.containsKey(key.id()) ? changes.byId.get(key.id()) : changes.before.find(key.id());
             changes.byId.put(key.id(), null);
             if (old != null) {
-                terms.remove(CatalogTerms.of(old), key);
+                for (int term : CatalogTerms.of(old)) {
+                    terms.remove(term, old);
+                    copiedBytes += RankedTree.COPIED_BYTES;
+                }
             }
             long oldBytes = HeapSizes.of(old);
             heapBytes -= oldBytes;
@@ -298,37 +316,42 @@ public final class RegistrySnapshot {
             return replacedBytes;
         }
 
-        /** The size of the arrays and maps that {@link #build} has copied. */
+        /** The size of the arrays and tree nodes that have been copied. Valid after {@link #build}. */
         long copiedBytes() {
-            return copiedBytes + terms.copiedBytes();
+            return copiedBytes;
         }
 
         RegistrySnapshot build() {
-            Map<Integer, Map<ServiceKey, Service>> copies = new HashMap<>();
+            RankedTree<Service>.Editor services = before.services.edit();
+            List<ServiceKey> added = new ArrayList<>();
+            List<ServiceKey> removed = new ArrayList<>();
             long bytes = heapBytes;
             for (Changes changes : modified.values()) {
                 Service service = changes.before.with(changes.byId);
-                service.setLastChange(lastChanges.getOrDefault(service.key(), 0L));
-                copiedBytes +=
-                        (long) REFERENCE_BYTES * changes.before.instances().size();
-                Map<ServiceKey, Service> shard = copies.computeIfAbsent(shardOf(service.key()), this::copyOfShard);
+                ServiceKey key = service.key();
+                int oldSize = changes.before.instances().size();
+                service.setLastChange(lastChanges.getOrDefault(key, 0L));
+                copiedBytes += RankedTree.COPIED_BYTES + (long) REFERENCE_BYTES * oldSize;
                 if (service.instances().isEmpty()) {
-                    shard.remove(service.key());
-                    bytes -= HeapSizes.of(service.key());
-                    replacedBytes += HeapSizes.of(service.key());
+                    services.remove(key.hashCode(), service);
+                    removed.add(key);
+                    bytes -= HeapSizes.of(key);
+                    replacedBytes += HeapSizes.of(key);
+                } else if (oldSize == 0) {
+                    services.add(key.hashCode(), service);
+                    added.add(key);
                 } else {
-                    shard.put(service.key(), service);
+                    services.put(key.hashCode(), service);
                 }
             }
-            List<ServiceShard> shards = new ArrayList<>(before.shards);
-            copies.forEach((index, copy) -> shards.set(index, shards.get(index).with(copy)));
-            return new RegistrySnapshot(revision, shards, terms.build(), catalogRevisions, bytes, null);
-        }
-
-        private Map<ServiceKey, Service> copyOfShard(int index) {
-            Map<ServiceKey, Service> services = before.shards.get(index).services();
-            copiedBytes += (long) MAP_ENTRY_BYTES * services.size();
-            return new HashMap<>(services);
+            return new RegistrySnapshot(
+                    revision,
+                    services.build(),
+                    before.names.with(added, removed),
+                    terms.build(),
+                    catalogRevisions,
+                    bytes,
+                    null);
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A service and its instances at one revision. A service exists only while it has instances. Immutable, apart from
@@ -19,6 +20,9 @@ public final class Service {
 
     /** The revision of the last change, including removals; 0 until it is known. */
     private volatile long lastChange;
+
+    /** Remembers {@link #unlinked}; null until it is known. */
+    private volatile @Nullable Boolean hasUnlinked;
 
     /** Remembers {@link #lastNodeChange}, because it visits every instance. */
     private volatile @Nullable NodeChange nodeChange;
@@ -62,6 +66,16 @@ public final class Service {
             health = known;
         }
         return known;
+    }
+
+    /** The instances that have no link to a node. */
+    Stream<RegisteredInstance> unlinked() {
+        Boolean known = hasUnlinked;
+        if (known == null) {
+            known = Arrays.stream(instances).anyMatch(one -> one.instance().node() == null);
+            hasUnlinked = known;
+        }
+        return known ? Arrays.stream(instances).filter(one -> one.instance().node() == null) : Stream.empty();
     }
 
     long lastChange() {

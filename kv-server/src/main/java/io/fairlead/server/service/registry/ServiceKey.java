@@ -1,8 +1,8 @@
 package io.fairlead.server.service.registry;
 
 import io.fairlead.kv.KeyRange;
-import java.util.Comparator;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a service; see {@link InstanceKey}.
@@ -12,10 +12,6 @@ import java.util.Locale;
  * @param service the service name, in lower case
  */
 public record ServiceKey(String namespace, String group, String service) implements Comparable<ServiceKey> {
-    private static final Comparator<ServiceKey> ORDER = Comparator.comparing(ServiceKey::namespace)
-            .thenComparing(ServiceKey::service)
-            .thenComparing(ServiceKey::group);
-
     /** Converts the service name to lower case. */
     public ServiceKey {
         service = service.toLowerCase(Locale.ROOT);
@@ -31,6 +27,11 @@ public record ServiceKey(String namespace, String group, String service) impleme
         return new ServiceKey(key.namespace(), key.group(), key.service());
     }
 
+    /** Whether this is the key of a {@link Node}'s record. */
+    boolean isNode() {
+        return InstanceKey.isNode(namespace, group);
+    }
+
     /** The keys of the service's instances. */
     public KeyRange range() {
         return InstanceKey.ofService(namespace, group, service);
@@ -38,6 +39,19 @@ public record ServiceKey(String namespace, String group, String service) impleme
 
     @Override
     public int compareTo(ServiceKey other) {
-        return ORDER.compare(this, other);
+        int order = namespace.compareTo(other.namespace);
+        order = order == 0 ? service.compareTo(other.service) : order;
+        return order == 0 ? group.compareTo(other.group) : order;
+    }
+
+    // The generated methods of a record are much slower until they are compiled, and loading the registry uses them.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ServiceKey key && compareTo(key) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return (namespace.hashCode() * 31 + group.hashCode()) * 31 + service.hashCode();
     }
 }

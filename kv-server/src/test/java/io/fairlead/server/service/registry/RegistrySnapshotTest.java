@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -77,18 +76,16 @@ class RegistrySnapshotTest {
     }
 
     @Test
-    void a_shard_finds_the_services_of_some_ranges_without_visiting_the_others() {
+    void a_snapshot_finds_the_services_of_some_ranges_without_visiting_the_others() {
         List<String> paths =
                 IntStream.range(0, 200).mapToObj(i -> "public//s" + i).toList();
-        Map<ServiceKey, Service> services =
-                snapshotOf(paths).services().stream().collect(Collectors.toMap(Service::key, service -> service));
         List<KeyRange> ranges = List.of(
                 InstanceKey.of("s1", "a").range(),
                 InstanceKey.of("s1", "b").range(),
                 InstanceKey.below(List.of("public", "DEFAULT_GROUP", "s19"), true),
                 ServiceKey.of("s99").range());
 
-        assertThat(ServiceShard.EMPTY.with(services).candidates(ranges))
+        assertThat(snapshotOf(paths).names().overlapping(ranges))
                 .extracting(ServiceKey::service)
                 .hasSize(13)
                 .allMatch(name -> name.matches("s1|s19.?|s99"));
@@ -119,6 +116,29 @@ class RegistrySnapshotTest {
                             expected.values().stream().mapToLong(HeapSizes::of).sum()
                                     + (expected.isEmpty() ? 0 : HeapSizes.of(service)));
         }
+    }
+
+    @Test
+    void an_instance_without_a_node_is_found_by_its_host_its_id_and_its_default_check_id() {
+        Catalog catalog =
+                new Catalog(snapshotOf(List.of("public//a/1", "public//b/1", "public//b/2", "other//c/1")), List.of());
+
+        for (String scope : List.of("192.0.2.1", Catalog.ANY_HOST)) {
+            assertThat(catalog.inScope(scope)).hasSize(3);
+            assertThat(catalog.withServiceId(scope, "1")).hasSize(2);
+            assertThat(catalog.withCheckId(scope, "service:2")).hasSize(1);
+        }
+        assertThat(catalog.withServiceId("192.0.2.2", "1")).isEmpty();
+        assertThat(catalog.withCheckId("192.0.2.2", "service:1")).isEmpty();
+    }
+
+    @Test
+    void instances_share_equal_metadata_and_zones() {
+        Instance one = typical(1, 7).instance();
+        Instance other = typical(2, 7).instance();
+
+        assertThat(one.metadata()).isSameAs(other.metadata());
+        assertThat(one.zone()).isSameAs(other.zone());
     }
 
     @Test
