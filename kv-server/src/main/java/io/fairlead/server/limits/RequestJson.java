@@ -21,7 +21,8 @@ public final class RequestJson {
 
     /** Checks only the limits, for a caller that binds the text to a class. Its parser reports syntax errors. */
     public static void check(byte[] json) {
-        if (json.length <= MemoryLimits.JSON_DEPTH.max()) {
+        if (json.length <= MemoryLimits.JSON_TOKENS.max()
+                && countOpeningBrackets(json) <= MemoryLimits.JSON_DEPTH.max()) {
             return;
         }
         try (JsonParser parser = Json.MAPPER.createParser(json)) {
@@ -37,5 +38,13 @@ public final class RequestJson {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static int countOpeningBrackets(byte[] json) {
+        int count = 0;
+        for (byte character : json) {
+            count += character == '{' || character == '[' ? 1 : 0;
+        }
+        return count;
     }
 }

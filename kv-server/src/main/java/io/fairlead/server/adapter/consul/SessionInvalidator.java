@@ -2,10 +2,14 @@ package io.fairlead.server.adapter.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.RangeCursor;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
+import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.CatalogChecks;
 import io.fairlead.server.service.registry.Check;
@@ -110,16 +114,36 @@ final class SessionInvalidator {
     }
 
     private CompletionStage<Boolean> runRound() {
-        CompletionStage<Boolean> done = completedFuture(true);
-        for (String prefix : takeSuspects()) {
-            done = done.thenCompose(
-                    any -> sessions.destroyAll(StoreOps.prefix(prefix), Freshness.LOCAL, this::selector));
-        }
+        List<String> prefixes = takeSuspects();
+        // Most clusters have no such sessions, and one read then replaces one for each instance that has left.
+        CompletionStage<Boolean> done = replica.read(
+                        Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, SessionInvalidator::hasBindings)
+                .thenCompose(hasBindings -> destroyFailed(hasBindings ? prefixes : List.of()));
         return done.exceptionally(failure -> {
             LOG.debug("cannot end the Consul sessions of failed checks; will retry", failure);
             worker.schedule(RETRY_NANOS, () -> review(KvLayout.BINDINGS));
             return false;
         });
+    }
+
+    private static boolean hasBindings(KvStore store) {
+        return new RangeCursor(
+                                store,
+                                StoreOps.prefix(KvLayout.BINDINGS)
+                                        .setKeysOnly(true)
+                                        .setLimit(1),
+                                0)
+                        .peek()
+                != null;
+    }
+
+    private CompletionStage<Boolean> destroyFailed(List<String> prefixes) {
+        CompletionStage<Boolean> done = completedFuture(true);
+        for (String prefix : prefixes) {
+            done = done.thenCompose(
+                    any -> sessions.destroyAll(StoreOps.prefix(prefix), Freshness.LOCAL, this::selector));
+        }
+        return done;
     }
 
     /** The registry is read after the sessions, so that it is not older than any of them. */

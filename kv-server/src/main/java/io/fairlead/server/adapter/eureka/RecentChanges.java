@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the changes of the last 3 minutes, for clients that cache the registry and fetch a delta every 30 seconds.
  *
- * <p>A member that has just started has received no events, so the instances' own change timestamps are also used. It
+ * <p>Most changes are found by the instances' own timestamps, and need no record. A member that has just started
  * cannot know of instances removed before it started; clients detect that from the hash and fetch the full registry.
  *
  * <p><b>Threads:</b> any.
  */
 final class RecentChanges {
     private static final long RETENTION_MILLIS = TimeUnit.MINUTES.toMillis(3);
+
+    /** A change that arrives later than this, or whose author's clock is slow, is recorded in spite of its timestamp. */
+    private static final long MAX_DELAY_MILLIS = 2_000;
 
     private final Clock clock;
     private final long maxBytes;
@@ -51,11 +54,15 @@ final class RecentChanges {
 
     synchronized void add(List<RegistryEvent> events) {
         long now = System.nanoTime();
+        long nowMillis = clock.millis();
         evictExpired(now);
         for (RegistryEvent event : events) {
-            InstanceKey key = event.instance().instance().key();
-            if (Applications.isVisible(key.namespace(), key.group())) {
-                RegisteredInstance removed = event.kind() == RegistryEvent.Kind.LEFT ? event.instance() : null;
+            Instance instance = event.instance().instance();
+            RegisteredInstance removed = event.kind() == RegistryEvent.Kind.LEFT ? event.instance() : null;
+            boolean isFoundByTimestamp =
+                    removed == null && instance.change().atMillis() >= nowMillis - MAX_DELAY_MILLIS;
+            if (!isFoundByTimestamp && Applications.isVisible(instance.namespace(), instance.group())) {
+                InstanceKey key = instance.key();
                 add(
                         key,
                         new Change(
