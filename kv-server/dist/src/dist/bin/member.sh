@@ -7,12 +7,7 @@ umask 077 # The data directory contains all values, so only its owner may read i
 advice="$program: out of memory: the Java heap is too small for the load on this member. Increase the heap"
 advice="$advice ($heap MiB by default) with FAIRLEAD_JAVA_OPTS=-Xmx$((2 * heap))m,"
 advice="$advice or give the machine or container more memory"
-options=$(grep -v '^#' "$home/conf/jvm.options")
-# A larger initial heap reduces garbage collections. It is not used with a custom heap size, which it might exceed.
-case "$options ${FAIRLEAD_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" in
-  *-Xmx* | *HeapSize=*) ;;
-  *-Xms64m*) [ "$heap" -lt 512 ] || options="$options -Xms192m" ;;
-esac
+. "$home/bin/member-options.sh"
 # A script's background commands inherit an ignored SIGINT, which Java, unlike etcd, would then ignore too.
 signals=
 env --default-signal=INT true 2>/dev/null && signals="env --default-signal=INT"

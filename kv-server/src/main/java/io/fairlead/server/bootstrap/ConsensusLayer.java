@@ -65,6 +65,9 @@ public record ConsensusLayer(
     /** Each API checks its own limit first. None can be set above 16 MiB, and the rest is for the command's envelope. */
     private static final int MAX_ENTRY_BYTES = 17 << 20;
 
+    /** Cached entries outlive young collections. A follower that is further behind is served from the page cache. */
+    private static final long LOG_CACHE_BYTES = 16 << 20;
+
     private static final Duration MIN_LEADER_WAIT = Duration.ofSeconds(1);
 
     /** Opens the log and the store, and starts communicating with peers. */
@@ -206,7 +209,7 @@ public record ConsensusLayer(
                 .maxEntryBytes(MAX_ENTRY_BYTES)
                 .maxPendingBytes(Math.min(defaults.maxPendingBytes(), memory / 4))
                 .maxUncommittedBytes(Math.min(defaults.maxUncommittedBytes(), memory / 4))
-                .logCacheBytes(Math.min(defaults.logCacheBytes(), memory / 8))
+                .logCacheBytes(Math.min(LOG_CACHE_BYTES, memory / 8))
                 .maxInflightBytes(Math.min(defaults.maxInflightBytes(), memory / 16))
                 .build();
     }

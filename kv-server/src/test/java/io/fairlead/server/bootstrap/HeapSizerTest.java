@@ -1,0 +1,38 @@
+package io.fairlead.server.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class HeapSizerTest {
+    private static final long MIB = 1 << 20;
+    private static final long RESERVE_MIB = 2048 / 20;
+
+    private final HeapSizer sizer = new HeapSizer(2048 * MIB);
+    private long cycleMillis;
+    private long uptimeMillis;
+
+    /** Runs cycles of 200 ms, each when the room is used up, and returns the last limit in MiB, without the reserve. */
+    private long limitAt(long usedMib, long allocatedMibPerSecond) {
+        long limit = 2 * usedMib;
+        for (int cycle = 0; cycle < 6; cycle++) {
+            cycleMillis += 200;
+            uptimeMillis += 1000 * (limit - usedMib) / allocatedMibPerSecond;
+            limit = sizer.limitAfterCycle(usedMib * MIB, cycleMillis, uptimeMillis) / MIB - RESERVE_MIB;
+        }
+        return limit;
+    }
+
+    @Test
+    void the_limit_follows_the_allocation_rate_in_both_directions() {
+        assertThat(limitAt(40, 2)).isEqualTo(104);
+        assertThat(limitAt(40, 100)).isBetween(500L, 580L);
+        assertThat(limitAt(40, 1000)).isEqualTo(2048 - RESERVE_MIB);
+        assertThat(limitAt(40, 2)).isEqualTo(104);
+    }
+
+    @Test
+    void a_large_heap_keeps_room_when_it_is_idle() {
+        assertThat(limitAt(600, 1)).isEqualTo(900);
+    }
+}
