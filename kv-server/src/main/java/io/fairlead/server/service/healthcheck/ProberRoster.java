@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * instance belongs to one of the members that have a key. When a member dies or is cut off its key expires, and only
  * its share moves (rendezvous hashing). A result is committed only if the key of its member is unchanged.
  *
+ * <p>A learner takes no share, because it may be in a remote network from which it cannot reach the instances.
+ *
  * <p>Below feature level 2 the leader runs all probes, as the members of that level expect.
  *
  * <p><b>Threads:</b> its worker.
@@ -133,7 +135,7 @@ final class ProberRoster {
         worker.schedule(RENEWAL_NANOS, this::tick);
         read();
         onChange.run();
-        if (isShared() && !isRenewing) {
+        if (isShared() && !isRenewing && !replica.standing().isLearner()) {
             renew();
         }
     }
