@@ -2,6 +2,7 @@ package io.fairlead.bench;
 
 import io.fairlead.bench.compare.CompareCommand;
 import io.fairlead.bench.compare.FailoverCommand;
+import io.fairlead.bench.compare.FleetCommand;
 import io.fairlead.bench.compare.ManyCommand;
 import io.fairlead.bench.compare.RegistryCommand;
 import io.fairlead.bench.embedded.EmbeddedCommand;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
             FailoverCommand.class,
             ManyCommand.class,
             RegistryCommand.class,
+            FleetCommand.class,
             EmbeddedCommand.class,
             GroupsCommand.class,
             ChartsCommand.class

@@ -132,6 +132,21 @@ final class EtcdLike implements Product {
 
     @Override
     public Member start(Path directory, int number, int size) throws IOException {
+        return start(directory, number, size, "new");
+    }
+
+    /** Adds a permanent learner to the members with lower numbers, and starts it. */
+    Member addLearner(Member voter, Path directory, int number) throws IOException {
+        String body = "{\"isLearner\":true,\"peerURLs\":[\"" + peerUrl(number) + "\"]}";
+        int status =
+                BlockingHttp.statusOf(voter.client(), new BlockingHttp.Request("POST", "/v3/cluster/member/add", body));
+        if (status != 200) {
+            throw new IOException("adding a learner failed with status " + status);
+        }
+        return start(directory, number, number + 1, "existing");
+    }
+
+    private Member start(Path directory, int number, int size, String state) throws IOException {
         String clientUrl = "http://127.0.0.1:" + clientPort(number);
         String peerUrl = peerUrl(number);
         int secondPort = clientPort(number) + SECOND_PORT;
@@ -150,7 +165,7 @@ final class EtcdLike implements Product {
                 "--initial-advertise-peer-urls",
                 peerUrl,
                 "--initial-cluster-state",
-                "new",
+                state,
                 "--initial-cluster",
                 IntStream.range(0, size)
                         .mapToObj(i -> "m" + i + "=" + peerUrl(i))
@@ -163,7 +178,9 @@ final class EtcdLike implements Product {
         command.addAll(moreFlags);
         return new Member(
                 command,
-                Map.of(),
+                Map.of(
+                        "FAIRLEAD_JAVA_OPTS",
+                        "-Xlog:gc:file=gc.log " + System.getenv().getOrDefault("FAIRLEAD_JAVA_OPTS", "")),
                 directory,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(number)));
     }

@@ -56,6 +56,22 @@ final class Member {
         return process.isAlive();
     }
 
+    /** Repeats a request until it succeeds. */
+    void awaitSuccess(BlockingHttp.Request request) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
+        while (BlockingHttp.statusOf(client, request) != 200) {
+            if (!isRunning() || System.nanoTime() - deadline > 0) {
+                throw new IOException("a member does not serve " + request.path() + "; see " + log());
+            }
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+    }
+
+    /** The file to which a member of Fairlead logs its garbage collections. */
+    Path gcLog() {
+        return directory.resolve("gc.log");
+    }
+
     /** Where its output went, for messages. */
     Path log() {
         return directory.resolve("output.log");

@@ -14,7 +14,7 @@ public final class MetricsPage {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** What lives long in a JVM's heap, and all that is in Go's; some of either may be garbage. */
     private static final Pattern HEAP = Pattern.compile(
-            "jvm_memory_pool_used_bytes\\{pool=\"[^\"]*(Tenured|Old) Gen.*|go_memstats_heap_alloc_bytes .*");
+            "jvm_memory_pool_used_bytes\\{pool=\"[^\"]*((Tenured|Old) Gen|Shenandoah).*|go_memstats_heap_alloc_bytes .*");
 
     private MetricsPage() {}
 
@@ -36,14 +36,23 @@ public final class MetricsPage {
         return of(member).contains("\netcd_server_is_leader 1");
     }
 
+    /** The number of leader changes that a member has seen, including the first election. */
+    public static long leaderChanges(InetSocketAddress member) throws IOException, InterruptedException {
+        return (long) sum(of(member), Pattern.compile("etcd_server_leader_changes_seen_total .*"));
+    }
+
     /** Bytes in use in a member's heap. */
     public static long heapBytes(InetSocketAddress member) throws IOException, InterruptedException {
         return heapBytes(of(member));
     }
 
     static long heapBytes(String page) {
-        return (long) page.lines()
-                .filter(line -> HEAP.matcher(line).matches())
+        return (long) sum(page, HEAP);
+    }
+
+    private static double sum(String page, Pattern samples) {
+        return page.lines()
+                .filter(line -> samples.matcher(line).matches())
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .sum();
     }

@@ -1,0 +1,164 @@
+package io.fairlead.bench.compare;
+
+import io.fairlead.bench.measure.JvmMemory;
+import io.fairlead.bench.measure.MetricsPage;
+import io.fairlead.bench.measure.ProcessUsage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/** Takes one cluster through the life of a large fleet, and reports a row for each step. */
+final class FleetRun {
+    private static final int CLIENTS = 100;
+    private static final int OUTAGE_CLIENTS = 1_000;
+    private static final int OUTAGE_INSTANCES = 100_000;
+    private static final int HEARTBEAT_INSTANCES = 10_000;
+    private static final int SECTIONS = 10;
+
+    private final Fleet fleet;
+    private final int instances;
+    private final Cluster cluster;
+    private final List<Member> voters;
+    private final BiConsumer<String, Map<String, Object>> rows;
+
+    FleetRun(Fleet fleet, int instances, Cluster cluster, BiConsumer<String, Map<String, Object>> rows) {
+        this.fleet = fleet;
+        this.instances = instances;
+        this.cluster = cluster;
+        this.rows = rows;
+        voters = cluster.members();
+    }
+
+    private void burst(
+            String name,
+            List<Member> targets,
+            int clients,
+            int from,
+            int to,
+            IntFunction<BlockingHttp.Request> requests)
+            throws IOException, InterruptedException {
+        long changes = MetricsPage.leaderChanges(voters.get(0).client());
+        Map<String, Object> figures = RequestBurst.run(targets, voters, clients, from, to, requests);
+        figures.put("leader_changes", MetricsPage.leaderChanges(voters.get(0).client()) - changes);
+        rows.accept(name, figures);
+    }
+
+    private Member follower() throws IOException, InterruptedException {
+        return voters.get((voters.indexOf(cluster.awaitLeader()) + 1) % voters.size());
+    }
+
+    void register() throws IOException, InterruptedException {
+        for (Member voter : voters) {
+            voter.awaitSuccess(fleet.lookUp(0));
+        }
+        for (long section = 0; section < SECTIONS; section++) {
+            int to = (int) (instances * (section + 1) / SECTIONS);
+            burst(
+                    "register up to " + to,
+                    voters,
+                    CLIENTS,
+                    (int) (instances * section / SECTIONS),
+                    to,
+                    number -> fleet.register(number, 0));
+        }
+        Histogram pauses = new Histogram(2);
+        for (Member voter : voters) {
+            Arrays.stream(JvmMemory.pauseMicros(Files.readString(voter.gcLog())))
+                    .forEach(pauses::recordValue);
+        }
+        Map<String, Object> figures = new LinkedHashMap<>(Map.of("count", pauses.getTotalCount()));
+        RequestBurst.putPercentiles(pauses, figures);
+        rows.accept("garbage collection pauses", figures);
+    }
+
+    void sendHeartbeats() throws IOException, InterruptedException {
+        int count = Math.min(instances, HEARTBEAT_INSTANCES);
+        burst("heartbeat, warm-up", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
+        burst("heartbeat", voters, CLIENTS, 0, 10 * count, number -> fleet.heartbeat(number % count));
+    }
+
+    void loseAndRegisterAgain() throws IOException, InterruptedException {
+        int count = Math.min(instances, OUTAGE_INSTANCES);
+        burst("deregister", voters, CLIENTS, 0, count, fleet::deregister);
+        burst(
+                "register again, " + OUTAGE_CLIENTS + " clients",
+                voters,
+                OUTAGE_CLIENTS,
+                0,
+                count,
+                number -> fleet.register(number, 0));
+    }
+
+    void deploy() throws IOException, InterruptedException {
+        rows.accept("rolling deployment", new RollingDeployment(voters).run());
+    }
+
+    void fetchAllThroughEureka() throws IOException, InterruptedException {
+        String headers = "Accept: application/json\r\nAccept-Encoding: gzip\r\n";
+        burst(
+                "full Eureka fetch",
+                List.of(follower()),
+                1,
+                0,
+                1,
+                any -> new BlockingHttp.Request("GET", "/eureka/apps", "", headers));
+    }
+
+    /** Measures the heap of a follower, which pauses it, and then kills and restarts it. */
+    void restartFollower() throws IOException, InterruptedException {
+        Member follower = follower();
+        long heapBytes = JvmMemory.liveBytes(follower.pid());
+        Map<String, Object> size = new LinkedHashMap<>();
+        size.put("live_heap_mib", heapBytes >> 20);
+        size.put("heap_bytes_each", heapBytes / instances);
+        size.put("peak_resident_mib", ProcessUsage.of(follower.pid()).peakResidentBytes() >> 20);
+        try (Stream<Path> files = Files.walk(follower.log().resolveSibling("data"))) {
+            size.put("disk_mib", files.mapToLong(file -> file.toFile().length()).sum() >> 20);
+        }
+        rows.accept("size of a member", size);
+        follower.kill();
+        follower.restart();
+        awaitRegistry("restart after SIGKILL", follower);
+    }
+
+    private void awaitRegistry(String name, Member started) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        started.awaitSuccess(fleet.get(instances - 1));
+        ProcessUsage usage = ProcessUsage.of(started.pid());
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("seconds", RequestBurst.rounded((System.nanoTime() - startNanos) / 1e9));
+        figures.put("cpu_seconds", RequestBurst.rounded(usage.cpuMicros() / 1e6));
+        figures.put("resident_mib", usage.residentBytes() >> 20);
+        rows.accept(name, figures);
+    }
+
+    /** Adds learners. The CPU time in their rows is still that of the voters. */
+    void addReaders(EtcdLike product, Path directory, int count) throws IOException, InterruptedException {
+        int requests = Math.min(instances, 20_000);
+        IntFunction<BlockingHttp.Request> lookups = number -> fleet.lookUp(number % 100 * (instances / 100));
+        burst("lookup at voters", voters, CLIENTS, 0, requests, lookups);
+        burst("register, no readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 1));
+        List<Member> readers = new ArrayList<>();
+        try {
+            for (int number = voters.size(); readers.size() < count; number++) {
+                Member reader = product.addLearner(cluster.awaitLeader(), directory.resolve("m" + number), number);
+                readers.add(reader);
+                awaitRegistry("new member", reader);
+            }
+            burst("lookup at readers", readers, CLIENTS, 0, requests, lookups);
+            burst("heartbeat at readers", readers, CLIENTS, 0, requests, fleet::heartbeat);
+            burst("register, with readers", voters, CLIENTS, 0, requests, number -> fleet.register(number, 2));
+        } finally {
+            readers.forEach(Member::kill);
+        }
+    }
+}

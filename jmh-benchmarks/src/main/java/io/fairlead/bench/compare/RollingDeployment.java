@@ -1,0 +1,85 @@
+package io.fairlead.bench.compare;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+
+/** Replaces every instance of some services while subscribers follow them through event streams. */
+final class RollingDeployment {
+    private static final int INSTANCES = 5_000;
+    private static final int SUBSCRIBERS = 1_000;
+    private static final int CLIENTS = 10;
+    private static final int PATIENCE_SECONDS = 120;
+    private static final Fleet FLEET = new Fleet("deployed", 100);
+    private static final Pattern EVENT_TIME = Pattern.compile("data: ?\\{\"revision\":\\d+,\"atMillis\":(\\d+)");
+
+    private final List<Member> members;
+    private final Histogram delayMicros = new ConcurrentHistogram(2);
+    private final CountDownLatch subscribed = new CountDownLatch(SUBSCRIBERS);
+    private final CountDownLatch missing = new CountDownLatch(SUBSCRIBERS * 2 * FLEET.perService());
+
+    RollingDeployment(List<Member> members) {
+        this.members = members;
+    }
+
+    /** Returns the figures. The percentiles are of the time from a change until a subscriber has its event. */
+    Map<String, Object> run() throws IOException, InterruptedException {
+        var unused = RequestBurst.run(members, members, CLIENTS, 0, INSTANCES, number -> FLEET.register(number, 0));
+        List<BlockingHttp> streams = new ArrayList<>();
+        try {
+            for (int i = 0; i < SUBSCRIBERS; i++) {
+                BlockingHttp stream =
+                        new BlockingHttp(members.get(i % members.size()).client());
+                streams.add(stream);
+                String service = FLEET.service(i * FLEET.perService() % INSTANCES);
+                new Thread(() -> follow(stream, service)).start();
+            }
+            if (!subscribed.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException(subscribed.getCount() + " event streams have not started");
+            }
+            int services = INSTANCES / FLEET.perService();
+            // All services are deployed at the same time: a new instance registers, and an old one leaves.
+            Map<String, Object> figures = RequestBurst.run(members, members, CLIENTS, 0, 2 * INSTANCES, step -> {
+                int number = step / 2 % services * FLEET.perService() + step / 2 / services;
+                return step % 2 == 0 ? FLEET.register(number, 1) : FLEET.deregister(number);
+            });
+            figures.put("missing_events", missing.await(PATIENCE_SECONDS, TimeUnit.SECONDS) ? 0 : missing.getCount());
+            RequestBurst.putPercentiles(delayMicros, figures);
+            return figures;
+        } finally {
+            for (BlockingHttp stream : streams) {
+                stream.close();
+            }
+        }
+    }
+
+    private void follow(BlockingHttp stream, String service) {
+        AtomicBoolean hasStarted = new AtomicBoolean();
+        String path = "/registry/v1/events?service=" + service;
+        try {
+            stream.send(new BlockingHttp.Request("GET", path, "", "Accept: text/event-stream\r\n"), part -> {
+                if (!hasStarted.getAndSet(true)) {
+                    subscribed.countDown();
+                }
+                EVENT_TIME
+                        .matcher(new String(part, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .forEach(event -> {
+                            delayMicros.recordValue(
+                                    1000 * Math.max(0, System.currentTimeMillis() - Long.parseLong(event.group(1))));
+                            missing.countDown();
+                        });
+            });
+        } catch (IOException e) {
+            // The run closes the streams. One that ends earlier leaves events missing.
+        }
+    }
+}
