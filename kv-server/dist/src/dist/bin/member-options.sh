@@ -38,6 +38,8 @@ elif grep -qs ShenandoahControlThread "${real%/bin/java}"/lib/server/libjvm.*; t
   # The heap follows the load, and an idle member returns memory to the operating system.
   [ -n "$own_initial" ] || options="$options -XX:SoftMaxHeapSize=$((96 + maximum / 20))m -Dfairlead.resizeHeap=true"
   options="$options -XX:ShenandoahGuaranteedGCInterval=60000 -XX:ShenandoahUncommitDelay=50000"
+  # By default the collector's control thread wakes up so often that it uses 1.5% of a core.
+  options="$options -XX:ShenandoahControlIntervalMin=10 -XX:ShenandoahControlIntervalMax=100"
 else
   # Oracle's JDK does not include Shenandoah.
   options="$options -XX:-UseSerialGC -XX:+UseG1GC -XX:MaxGCPauseMillis=10 -XX:NewSize=8m -XX:MaxTenuringThreshold=1"
