@@ -25,6 +25,15 @@ public final class ResultCharts {
         return switch (kind) {
             case "compare" -> bars(CPU, runs(results), List.of("case"), "product", "server_cpu_us_per_op");
             case "registry" -> bars(CPU, runs(results), List.of("case"), "registry", "server_cpu_us_per_op");
+            case "fleet" ->
+                bars(
+                        CPU,
+                        runs(results).stream()
+                                .filter(run -> run.containsKey("cpu_us_each"))
+                                .toList(),
+                        List.of("requests"),
+                        "case",
+                        "cpu_us_each");
             case "many" -> bars(P99, runs(results), List.of("case"), "product", "p99_us");
             case "embedded" ->
                 bars(CPU, runs(results), List.of("variant", "command_bytes", "depth"), "library", "cpu_us_per_commit");
