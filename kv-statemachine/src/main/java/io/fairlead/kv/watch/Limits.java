@@ -20,7 +20,7 @@ record Limits(int revisions, long bytes) {
         return Math.min(16, revisions);
     }
 
-    /** So many messages to crowds within {@link WatchLoop#REST_NANOS} keep about half of a core busy. */
+    /** The messages to large groups of watchers, per {@link WatchLoop#REST_NANOS}, after which events are batched. */
     int crowdMessages() {
         return Math.min(500, revisions);
     }

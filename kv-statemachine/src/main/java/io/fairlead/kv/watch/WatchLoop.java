@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * <p><b>Threads:</b> the worker of the watches.
  */
 final class WatchLoop {
-    /** The period in which messages to crowds are counted. Once there are too many, changes wait for its end. */
+    /** The interval for counting messages to large groups of watchers. Batched events are sent at its end. */
     static final long REST_NANOS = 10_000_000;
 
     private static final int FEW = 8;
