@@ -100,6 +100,8 @@ class AllRoutesTest {
             instance.fieldNames().forEachRemaining(fields::add);
             List<String> known = new ArrayList<>();
             described.fieldNames().forEachRemaining(known::add);
+            // Only an instance that registered through Consul's API has tags.
+            fields.add("consulTags");
             assertThat(fields).containsExactlyInAnyOrderElementsOf(known);
         }
     }
