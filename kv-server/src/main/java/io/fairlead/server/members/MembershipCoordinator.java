@@ -198,7 +198,7 @@ public final class MembershipCoordinator {
         long added = id;
         return health.of(current).thenCompose(voters -> {
             rules.checkCanAdd(isLearner, known, voters);
-rules.checkQuorumAfterAdding(voters);
+            rules.checkQuorumAfterAdding(voters);
             return change(added, new Membership(members(current, current.voters()), learners), version);
         });
     }
@@ -210,7 +210,7 @@ rules.checkQuorumAfterAdding(voters);
             long version) {
         return health.of(current).thenCompose(voters -> {
             rules.checkCanRemove(leaving, known, voters);
-rules.checkQuorumAfterRemoving(leaving.getID(), voters);
+            rules.checkQuorumAfterRemoving(leaving.getID(), voters);
             return remove(leaving.getID(), current, version);
         });
     }

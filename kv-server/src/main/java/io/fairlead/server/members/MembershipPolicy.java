@@ -71,7 +71,8 @@ public record MembershipPolicy(boolean strict, int maxLearners) {
     private static long countStarted(List<Member> members, VoterHealth.Voters health, long without) {
         return members.stream()
                 .filter(member -> !member.getIsLearner() && member.getID() != without)
-.filter(member -> !member.getName().isEmpty() || health.running().contains(member.getID()))
+                .filter(member ->
+                        !member.getName().isEmpty() || health.running().contains(member.getID()))
                 .count();
     }
 }

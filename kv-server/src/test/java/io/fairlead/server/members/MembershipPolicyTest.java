@@ -1,11 +1,11 @@
 package io.fairlead.server.members;
 
-import io.fairlead.kv.proto.Member;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.fairlead.kv.proto.Member;
 import io.fairlead.server.members.VoterHealth.Voters;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -51,8 +51,10 @@ class MembershipPolicyTest {
         Voters state = new Voters(3, ids(running), ids(running));
         MembershipPolicy policy = new MembershipPolicy(true, 1);
 
-        assertThat(catchThrowable(() -> policy.checkCanAdd(false, members, state)) == null).isEqualTo(isAccepted);
-        assertThat(catchThrowable(() -> policy.checkCanRemove(members.get(2), members, state)) == null).isEqualTo(isAccepted);
+        assertThat(catchThrowable(() -> policy.checkCanAdd(false, members, state)) == null)
+                .isEqualTo(isAccepted);
+        assertThat(catchThrowable(() -> policy.checkCanRemove(members.get(2), members, state)) == null)
+                .isEqualTo(isAccepted);
     }
 
     private static Set<Long> ids(int count) {
