@@ -165,7 +165,7 @@ public interface RaftGroup<R> extends AutoCloseable {
 
     /**
      * Diagnoses why this member knows no leader or why the group is slow. The findings cover rejected votes and their
-     * reasons, the leader lease, slow or unreachable members, slow disks, and a membership change or leadership
+     * reasons, the leader lease, slow or unreachable members, slow disks, failed snapshots, and a membership change or leadership
      * transfer in progress. The text is meant to be read by an operator. Do not parse it.
      *
      * @return the current findings, one line each, with the most important first
@@ -194,7 +194,8 @@ public interface RaftGroup<R> extends AutoCloseable {
      *
      * @param target the ID of a voter, or 0 to let the leader choose
      * @return a stage that completes when this member is no longer the leader; it fails with
-     *     {@link NotAcceptedException} if this member is still the leader, or was not the leader
+     *     {@link NotAcceptedException} if this member is still the leader, or was not the leader. In the second case,
+     *     {@link NotAcceptedException#leader()} and the message name the leader
      */
     CompletionStage<Void> transferLeadership(long target);
 
@@ -210,8 +211,9 @@ public interface RaftGroup<R> extends AutoCloseable {
      *   <li>{@code NO_QUORUM}: the group would lose its quorum, or a new member did not catch up. The message names the
      *       members.
      *   <li>{@code TRANSFER_IN_PROGRESS}: another membership change or a leadership transfer is in progress.
-     *   <li>{@code NOT_LEADER}: this member is not the leader, or lost its leadership. Check the configuration before
-     *       you retry.
+     *   <li>{@code NOT_LEADER}: this member is not the leader, or lost its leadership.
+     *       {@link NotAcceptedException#leader()} and the message name the leader. Check its configuration before you
+     *       retry there.
      * </ul>
      *
      * <p><b>Source:</b> Raft paper, §6; Raft dissertation, §4.

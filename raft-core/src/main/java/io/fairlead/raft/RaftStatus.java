@@ -16,6 +16,8 @@ import io.fairlead.raft.message.Standing;
  * @param configurationIndex the index of the current configuration
  * @param standing whether this member has lost data; any value other than WHOLE means repair mode, which restricts
  *     voting
+ * @param failedSnapshots the number of attempts to write a snapshot that have failed since this member last took or
+ *     installed one. The log keeps growing while this is not 0. {@link RaftGroup#explain()} names the cause
  */
 public record RaftStatus(
         Role role,
@@ -27,7 +29,26 @@ public record RaftStatus(
         long commitIndex,
         long appliedIndex,
         long configurationIndex,
-        Standing standing) {
+        Standing standing,
+        long failedSnapshots) {
+    /**
+     * Creates a status without failed snapshots.
+     *
+     * @param role the role of the member
+     * @param term the current term
+     * @param leader the ID of the known leader, or 0
+     * @param firstIndex the index of the first entry in the log
+     * @param lastIndex the index of the last entry in the log
+     * @param durableIndex the index of the last synced entry
+     * @param commitIndex the index of the last committed entry
+     * @param appliedIndex the index of the last applied entry
+     * @param configurationIndex the index of the current configuration
+     * @param standing whether this member has lost data
+     */
+    public RaftStatus(Role role, long term, long leader, long firstIndex, long lastIndex, long durableIndex, long commitIndex, long appliedIndex, long configurationIndex, Standing standing) {
+        this(role, term, leader, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, configurationIndex, standing, 0);
+    }
+
     /** The roles of a member. */
     public enum Role {
         /** Follows a leader, or waits for one. */

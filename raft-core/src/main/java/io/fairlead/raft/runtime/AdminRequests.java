@@ -43,11 +43,16 @@ final class AdminRequests {
         if (refusal == Refusal.NONE) {
             answers.add(() -> done.complete(null));
         } else {
-            fail(
-                    done,
-                    new NotAcceptedException(
-                            refusal, leader, "group " + groupId + " did not make the requested" + " change: " + why));
+            String message = "group " + groupId + " did not make the requested change: " + why;
+            fail(done, new NotAcceptedException(refusal, leader, message + hint(refusal, leader)));
         }
+    }
+
+    private static String hint(Refusal refusal, long leader) {
+        if (refusal != Refusal.NOT_LEADER) {
+            return "";
+        }
+        return leader == 0 ? "; no leader is known" : "; the leader is member " + leader;
     }
 
     /** What has changed is published. */

@@ -351,6 +351,7 @@ public final class Group<R> implements RaftGroup<R> {
         }
         return ask(done, now -> {
             List<String> findings = effects.findings().at(now);
+            findings.addAll(effects.snapshots().findings());
             findings.addAll(advice.findings());
             parts.workers().notifier().execute(() -> done.complete(List.copyOf(findings)));
         });

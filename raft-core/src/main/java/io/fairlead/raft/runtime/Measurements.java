@@ -51,6 +51,7 @@ final class Measurements implements RaftListener {
             case PENDING_PROPOSALS -> proposals.size();
             case PENDING_READS -> reads.get();
             case DISK_DELAY -> diskDelay;
+            case FAILED_SNAPSHOTS -> status.failedSnapshots();
             default -> throw new IllegalArgumentException(gauge + " is not a gauge");
         };
     }

@@ -20,6 +20,7 @@ final class PublishedState {
     private final AtomicReference<Configuration> configuration;
     private final AtomicLong appliedIndex;
     private final AtomicLong leaderContactNanos = new AtomicLong(Long.MIN_VALUE / 4);
+    private final AtomicLong failedSnapshots = new AtomicLong();
     private String roleName = "";
     private Role role = Role.FOLLOWER;
 
@@ -99,6 +100,15 @@ final class PublishedState {
         appliedIndex.setRelease(index);
     }
 
+    /** Publishes {@link RaftStatus#failedSnapshots}. Called by the loop. */
+    void publishFailedSnapshots(long count) {
+        failedSnapshots.setRelease(count);
+    }
+
+    long failedSnapshots() {
+        return failedSnapshots.getAcquire();
+    }
+
     /** What the state machine contains at least. Acquire. */
     long appliedIndex() {
         return appliedIndex.getAcquire();
@@ -123,6 +133,7 @@ final class PublishedState {
                 Math.max(last.commitIndex(), applied),
                 applied,
                 last.configurationIndex(),
-                last.standing());
+                last.standing(),
+                failedSnapshots());
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.raft.runtime;
 
+import java.util.List;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.FetchSnapshotChunk;
@@ -36,6 +37,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     private final Compaction compaction;
     private long durableIndex;
     private boolean installing;
+    private @Nullable IOException lastFailure;
     private @Nullable SnapshotMeta fetching;
     private long fetchingFrom;
     private long fetchingSince;
@@ -160,11 +162,21 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     public void written(SnapshotMeta snapshot, long tookNanos) {
         inbox.offer(now -> {
             events.snapshotTaken(snapshot, tookNanos);
+            published.publishFailedSnapshots(0);
             snapshots.onWritten(snapshot, published.appliedIndex(), durableIndex);
             core.get().onSnapshotAvailable(snapshot, now);
             deleteObsolete();
             compact(now);
         });
+    }
+
+    /** Describes the snapshots that have failed since one was last taken or installed; empty if there are none. */
+    List<String> findings() {
+        long failed = published.failedSnapshots();
+        return failed == 0
+                ? List.of()
+                : List.of("cannot write a snapshot, so the log keeps growing: failed_attempts=" + failed + " cause="
+                        + String.valueOf(lastFailure).replaceAll("\\R", " "));
     }
 
     private void deleteObsolete() {
@@ -176,6 +188,8 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     @Override
     public void notWritten(IOException cause) {
         inbox.offer(now -> {
+            lastFailure = cause;
+            published.publishFailedSnapshots(published.failedSnapshots() + 1);
             snapshots.onNotWritten(cause);
             parts.workers()
                     .loop()
@@ -241,6 +255,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
             installing = false;
             events.snapshotInstalled(snapshot, fetchingFrom, now - fetchingSince);
             fetcher.finish(snapshot.id());
+            published.publishFailedSnapshots(0);
             snapshots.onInstalled(snapshot);
             core.get().onSnapshotInstalled(snapshot, now);
             proposals.onRestored(snapshot.lastIncluded().term(), submissionsBeforeSnapshot);

@@ -1,5 +1,7 @@
 package io.fairlead.raft.runtime;
 
+import java.io.OutputStream;
+import java.io.FilterOutputStream;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.core.SplitMix;
@@ -136,7 +138,7 @@ final class Snapshots {
         writer.execute(() -> {
             try (state;
                     SnapshotStore.Draft file = store.create(draft)) {
-                state.writeTo(file.stream());
+                state.writeTo(new FlushOnClose(file.stream()));
                 SnapshotMeta snapshot = file.publish();
                 reports.written(snapshot, clock.nanoTime() - begun);
             } catch (IOException e) {
@@ -145,6 +147,23 @@ final class Snapshots {
                 reports.broken(e);
             }
         });
+    }
+
+    /** The store still needs its stream after the state machine has closed it. */
+    private static final class FlushOnClose extends FilterOutputStream {
+        FlushOnClose(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+        }
+
+        @Override
+        public void close() throws IOException {
+            flush();
+        }
     }
 
     /** A snapshot was taken here; meanwhile the applier may have got so far that the next one is due. */

@@ -101,7 +101,7 @@ public interface StateMachine<R> extends AutoCloseable {
         /**
          * Writes the state. It runs on a background thread while later commands are applied.
          *
-         * @param out a buffered stream, which must not be closed
+         * @param out a buffered stream. Closing it is optional, and only flushes it
          * @throws IOException if writing to {@code out} fails; the snapshot is then discarded
          */
         void writeTo(OutputStream out) throws IOException;

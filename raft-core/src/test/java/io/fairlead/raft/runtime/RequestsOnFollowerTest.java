@@ -1,0 +1,34 @@
+package io.fairlead.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fairlead.raft.NotAcceptedException;
+import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.RaftGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/** A request that only the leader can serve tells its caller where to go. */
+class RequestsOnFollowerTest {
+    @Test
+    void membership_changes_and_transfers_on_a_follower_name_the_leader() {
+        RaftConfig config = TestCluster.quickConfig().electionTimeout(Duration.ofMillis(1500)).build();
+        try (TestCluster cluster = TestCluster.started(3, config)) {
+            long leader = cluster.leader();
+            RaftGroup<Long> follower = cluster.group(cluster.follower());
+            TestCluster.get(follower.propose(TestCluster.add(1)));
+
+            for (CompletionStage<?> request :
+                    List.of(follower.transferLeadership(0), follower.changeMembership(cluster.founders, -1))) {
+                assertThatThrownBy(() -> TestCluster.get(request))
+                        .hasMessageEndingWith("this member is not the leader; the leader is member " + leader)
+                        .isInstanceOfSatisfying(
+                                NotAcceptedException.class,
+                                refused -> assertThat(refused.leader()).isEqualTo(leader));
+            }
+        }
+    }
+}
