@@ -140,6 +140,7 @@ public final class IndexAllowance {
         private volatile long revision;
         private volatile long nextMeasurementNanos;
         private volatile boolean isDropped;
+        private volatile boolean isLoading;
 
         private Index(String name, ByteString prefix, Estimator estimator) {
             this.name = name;
@@ -193,6 +194,7 @@ public final class IndexAllowance {
          * @param startNanos when the work of measuring that began
          */
         public void drop(long bytes, long storeRevision, long startNanos, long nowNanos) {
+            isLoading = false;
             heldBytes = 0;
             neededBytes = bytes;
             revision = storeRevision;
@@ -206,6 +208,21 @@ public final class IndexAllowance {
         /** Whether the index is not served because it is too large. */
         public boolean isDropped() {
             return isDropped;
+        }
+
+        /** Records whether the index is not served only because it is being loaded. */
+        public void setLoading(boolean isLoading) {
+            this.isLoading = isLoading;
+        }
+
+        /** Whether the index is being loaded. */
+        public boolean isLoading() {
+            return isLoading;
+        }
+
+        /** What the index is called in messages. */
+        public String name() {
+            return name;
         }
 
         /** Whether a load should keep what it reads. If not, it only measures. */

@@ -53,7 +53,17 @@ final class HealthEndpoints implements Handler<HttpServerRequest> {
                 "non_learner",
                 () -> Future.succeededFuture(
                         replica.standing().isLearner() ? "etcdserver: rpc not supported for learner" : HEALTHY));
+        ready.put("indexes_loaded", this::checkIndexes);
         checks.put("/readyz", ready);
+    }
+
+    /** A rolling restart must not go on to the next member while this one cannot serve the whole registry. */
+    private Future<String> checkIndexes() {
+        return Future.succeededFuture(replica.indexes().indexes().stream()
+                .filter(IndexAllowance.Index::isLoading)
+                .map(index -> "still loading the " + index.name())
+                .findFirst()
+                .orElse(HEALTHY));
     }
 
     boolean handles(String path) {

@@ -53,7 +53,7 @@ class HealthEndpointsTest {
                 member,
                 "/readyz?verbose&exclude=linearizable_read&exclude=unheard_of",
                 200,
-                "[+]data_corruption ok\n[+]serializable_read ok\n[+]non_learner ok\nok\n");
+                "[+]data_corruption ok\n[+]serializable_read ok\n[+]non_learner ok\n[+]indexes_loaded ok\nok\n");
         assertAnswers(member, "/readyz/non_learner", 200, "ok\n");
         assertAnswers(member, "/readyz/unheard_of", 404, "404 page not found\n");
         assertAnswers(member, "/health", 200, "{\"health\":\"true\",\"reason\":\"\"}");

@@ -130,6 +130,7 @@ final class TreeCache {
         if (!isLoading && (needsLoad || index.isLoadDue(replica.revision(), now))) {
             needsLoad = false;
             isLoading = true;
+            index.setLoading(!index.isDropped());
             var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::load)
                     .whenCompleteAsync((loaded, failure) -> onLoaded(loaded, failure, now), loop);
         }
@@ -182,6 +183,7 @@ final class TreeCache {
         }
         tree = loaded.tree;
         isLoaded = true;
+        index.setLoading(false);
         restoredZxid = loaded.restoredRevision;
         stream.create(new WatchSpec(
                 StoreOps.range(TreePaths.ROOT), loaded.revision + 1, false, true, true, MAX_PENDING_BYTES, false));

@@ -170,6 +170,13 @@ public record InstanceKey(String namespace, String group, String service, String
         return range(KEY_PREFIX + escape(namespace) + "/" + escape(group) + "/");
     }
 
+    /** Whether a range of this class has only keys of one service. */
+    static boolean isWithinService(KeyRange range) {
+        String from = new String(range.from(), StandardCharsets.UTF_8);
+        return from.startsWith(KEY_PREFIX)
+                && from.chars().skip(KEY_PREFIX.length()).filter(c -> c == '/').count() >= 3;
+    }
+
     /** All keys of instances of a service. */
     public static KeyRange ofService(String namespace, String group, String service) {
         return range(prefix(namespace, group, service.toLowerCase(Locale.ROOT)));

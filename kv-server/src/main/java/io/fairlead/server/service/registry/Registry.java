@@ -42,7 +42,7 @@ public final class Registry {
 
     private final Replica replica;
     private final RegistryCache cache;
-    private volatile boolean hasCaughtUp;
+    private final SnapshotSource snapshots;
     private final InstanceWriter writer;
     private final RegistryEditor editor;
     private final ConnectionCountStore connectionCounts;
@@ -71,6 +71,7 @@ public final class Registry {
         this.clock = clock;
         this.memberNodes = new MemberNodes(replica);
         this.cache = new RegistryCache(replica, clock, worker, selfPreservation);
+        this.snapshots = new SnapshotSource(replica, cache);
         this.writer = new InstanceWriter(replica, cache, minTtlSeconds, worker::execute);
         this.editor = new RegistryEditor(replica, this, writer, this::change, worker::execute);
         this.connectionCounts = new ConnectionCountStore(replica);
@@ -109,9 +110,7 @@ public final class Registry {
      */
     public CompletionStage<@Nullable RegisteredInstance> register(
             Caller caller, InstanceKey key, Function<@Nullable Instance, @Nullable Instance> report) {
-        return writeAndAwait(
-                caller,
-                key,
+        return writeAndAwait(snapshotForWrite(caller, key),
                 () -> writer.put(
                         caller,
                         key,
@@ -128,9 +127,7 @@ public final class Registry {
     /** As above, on behalf of the instance's owner. */
     public CompletionStage<@Nullable RegisteredInstance> register(
             Caller owner, FencingToken fencingToken, Instance instance) {
-        return writeAndAwait(
-                owner,
-                instance.key(),
+        return writeAndAwait(snapshotForWrite(owner, instance.key()),
                 () -> writer.put(
                         owner,
                         instance.key(),
@@ -187,7 +184,7 @@ public final class Registry {
      * @return whether the instance is known; if not, it has to register again
      */
     public CompletionStage<Boolean> renew(Caller caller, InstanceKey key) {
-        return snapshotForWrite(caller, key)
+        return snapshotOfInstance(caller, key)
                 .thenCompose(snapshot -> renewUnchanged(caller, key, snapshot.find(key)))
                 .thenCompose(isDone -> isDone
                         ? CompletableFuture.completedFuture(true)
@@ -225,9 +222,7 @@ public final class Registry {
     /** Takes a heartbeat that also changes the instance. Returns whether the instance is known. */
     public CompletionStage<Boolean> renew(
             Caller caller, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(
-                        caller,
-                        key,
+        return writeAndAwait(snapshotOfInstance(caller, key),
                         () -> writer.put(
                                 caller,
                                 key,
@@ -263,7 +258,7 @@ public final class Registry {
      */
     public CompletionStage<Boolean> reportCheck(
             Caller caller, InstanceKey key, String checkId, CheckStatus status, String output) {
-        return snapshotForWrite(caller, key)
+        return snapshotOfInstance(caller, key)
                 .thenCompose(snapshot -> {
                     RegisteredInstance known = snapshot.find(key);
                     Check check = known == null ? null : known.instance().findCheck(checkId);
@@ -330,16 +325,13 @@ public final class Registry {
      */
     public CompletionStage<@Nullable RegisteredInstance> change(
             Caller caller, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(
-                caller, key, () -> writer.put(caller, key, Kind.CHANGE, null, updateFunction(caller, reason, change)));
+        return writeAndAwait(snapshotForWrite(caller, key), () -> writer.put(caller, key, Kind.CHANGE, null, updateFunction(caller, reason, change)));
     }
 
     /** Changes an instance on the leader's own decision. Returns null if the token is stale. */
     public CompletionStage<@Nullable RegisteredInstance> change(
             FencingToken fencingToken, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(
-                Caller.SERVER,
-                key,
+        return writeAndAwait(snapshotForWrite(Caller.SERVER, key),
                 () -> writer.put(
                         Caller.SERVER, key, Kind.CHANGE, fencingToken, updateFunction(Caller.SERVER, reason, change)));
     }
@@ -375,7 +367,7 @@ public final class Registry {
 
     /** Completes when {@link #snapshot} has a write that was applied at a revision. Never fails: the write has taken effect. */
     public CompletionStage<Void> awaitRevision(long revision) {
-        return cache.awaitRevision(revision).handle((snapshot, timeout) -> null);
+        return snapshots.awaitVisible(revision);
     }
 
     /** Changes several instances and nodes atomically. */
@@ -428,9 +420,7 @@ public final class Registry {
             boolean retainsOverrides,
             String reason,
             Predicate<Instance> condition) {
-        return writeAndAwait(
-                        caller,
-                        key,
+        return writeAndAwait(snapshotOfInstance(caller, key),
                         () -> writer.remove(
                                 caller,
                                 key,
@@ -451,8 +441,8 @@ public final class Registry {
 
     /** Makes a write, and completes when {@link #snapshot} has it. */
     private CompletionStage<@Nullable RegisteredInstance> writeAndAwait(
-            Caller caller, InstanceKey key, Supplier<CompletionStage<InstanceWriter.UpdateResult>> write) {
-        return snapshotForWrite(caller, key)
+            CompletionStage<?> allowed, Supplier<CompletionStage<InstanceWriter.UpdateResult>> write) {
+        return allowed
                 .thenCompose(any -> write.get())
                 .thenCompose(outcome -> awaitRevision(outcome.revision()).thenApply(any -> outcome.instance()));
     }
@@ -473,32 +463,30 @@ public final class Registry {
         return authorizeWrite(caller, key)
                 .thenCompose(allowed -> cache.isDropped() && replica.isWhole()
                         ? CompletableFuture.completedFuture(RegistrySnapshot.EMPTY)
-                        : localSnapshot());
-    }
-
-    /** This member's current snapshot. Fails while the member may be missing data. */
-    private CompletionStage<RegistrySnapshot> localSnapshot() {
-        RegistrySnapshot snapshot = cache.snapshot();
-        if (snapshot == null || !replica.isWhole()) {
-            return CompletableFuture.failedFuture(cache.unavailable());
-        }
-        if (hasCaughtUp) {
-            return CompletableFuture.completedFuture(snapshot);
-        }
-        // The cache lags the store, and may still lack part of the log that was replayed at startup.
-        return cache.awaitRevision(replica.revision()).thenApply(complete -> {
-            hasCaughtUp = true;
-            return complete;
-        });
+                        : snapshots.all());
     }
 
     /**
-     * Returns all instances. The caller needs read permission on {@code range}; see {@link InstanceKey}.
+     * Like {@link #snapshotForWrite}, for heartbeats and removals. They need no other instance, whereas aliases and
+     * nodes of other writes are checked against all.
+     */
+    private CompletionStage<RegistrySnapshot> snapshotOfInstance(Caller caller, InstanceKey key) {
+        return snapshots.needsStore(key.range())
+                ? authorizeWrite(caller, key).thenCompose(allowed -> snapshots.fromStore(key.range()))
+                : snapshotForWrite(caller, key);
+    }
+
+    /**
+     * Returns the instances of a range, and usually all others. The caller needs read permission on the range; see
+     * {@link InstanceKey}.
      *
      * @param freshness with {@link Freshness#LOCAL} the result may be slightly stale, and no leader is needed
      */
     public CompletionStage<RegistrySnapshot> snapshot(Caller caller, KeyRange range, Freshness freshness) {
-        return snapshot(caller, Need.reading(range), freshness);
+        return snapshots.needsStore(range)
+                ? replica.read(caller, Need.reading(range), freshness, Length.SHORT, store -> true)
+                        .thenCompose(allowed -> snapshots.fromStore(range))
+                : snapshot(caller, Need.reading(range), freshness);
     }
 
     /**
@@ -521,7 +509,7 @@ public final class Registry {
 
     private CompletionStage<RegistrySnapshot> snapshotFor(Caller caller) {
         cache.noteRead(caller);
-        return localSnapshot();
+        return snapshots.all();
     }
 
     /** A snapshot's instances by node, with the cluster's current members. */
@@ -599,22 +587,7 @@ public final class Registry {
 
     private CompletionStage<RegistrySnapshot> snapshotAt(Caller caller, Need need, KeyRange range, long revision) {
         return replica.read(
-                caller, need, Freshness.LOCAL, Length.LONG, store -> loadAt(caller, store, range, revision));
-    }
-
-    private RegistrySnapshot loadAt(Caller caller, KvStore store, KeyRange range, long revision) {
-        cache.noteRead(caller);
-        RegistrySnapshot current = cache.snapshot();
-        if (current == null) {
-            throw cache.unavailable();
-        }
-        long at = revision == 0 ? store.currentRevision() : revision;
-        InstanceLoader.LoadResult past =
-                InstanceLoader.load(store, replica.rights(caller).readable(range), at, at, current, bytes -> {
-                    replica.memory().checkResponseSize(bytes);
-                    return true;
-                });
-        return Objects.requireNonNull(past.snapshot());
+                caller, need, Freshness.LOCAL, Length.LONG, store -> snapshots.at(caller, store, range, revision));
     }
 
     /** The newest revision at a point in time, with a precision of one second. */

@@ -50,7 +50,14 @@ final class RegistryCache implements WatchListener {
     /** A larger revision, such as the deletion of all instances, is applied in parts. */
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
+    /** A smaller backlog of revisions is always replayed, because a reload interrupts some requests. */
+    private static final long MIN_RELOAD_BACKLOG = 100_000;
+
+    /** Loading this much of the registry costs about as much as replaying one revision. */
+    private static final int LOADED_BYTES_PER_REVISION = 200;
+
     private final Replica replica;
+    private final long minReloadBacklog;
     private final IndexAllowance.Index index;
     private final Clock clock;
     private final Worker worker;
@@ -62,7 +69,7 @@ final class RegistryCache implements WatchListener {
     private final WatchStream stream;
     private volatile @Nullable State state;
     private volatile boolean isWatching;
-    private volatile boolean isLoading;
+    private volatile boolean isReading;
     private volatile CompletableFuture<Void> notified = CompletableFuture.completedFuture(null);
 
     /**
@@ -74,13 +81,20 @@ final class RegistryCache implements WatchListener {
 
     /** Starts loading the instances. */
     RegistryCache(Replica replica, Clock clock, Worker worker, SelfPreservation selfPreservation) {
+        this(replica, clock, worker, selfPreservation, MIN_RELOAD_BACKLOG);
+    }
+
+    RegistryCache(
+            Replica replica, Clock clock, Worker worker, SelfPreservation selfPreservation, long minReloadBacklog) {
         this.replica = replica;
+        this.minReloadBacklog = minReloadBacklog;
         this.clock = clock;
         this.worker = worker;
         this.selfPreservation = selfPreservation;
         this.versions = new RetainedVersions(replica.memory());
         this.index = replica.indexes().add("service registry", InstanceKey.KEY_PREFIX, new GrowthEstimator());
         this.stream = replica.watch(Caller.SERVER, this);
+        index.setLoading(true);
         load();
         worker.execute(this::tick);
     }
@@ -97,14 +111,14 @@ final class RegistryCache implements WatchListener {
         waiters.removeIf(one -> now - one.deadlineNanos >= 0
                 && (tryComplete(one)
                         || one.future.completeExceptionally(ReplicaException.readTimedOut("the registry"))));
-        if (!isLoading && index.isLoadDue(replica.revision(), now)) {
+        if (!isReading && index.isLoadDue(replica.revision(), now)) {
             load();
         }
         worker.schedule(RETRY_NANOS, this::tick);
     }
 
     private void load() {
-        isLoading = true;
+        isReading = true;
         var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LOCAL, Length.LONG, this::loadFrom)
                 .exceptionally(failure -> {
                     LOG.warn("cannot load the registry yet; will retry: cause={}", failure.toString());
@@ -137,7 +151,7 @@ final class RegistryCache implements WatchListener {
             stream.create(
                     new WatchSpec(InstanceKey.all(), all.revision() + 1, false, true, true, MAX_BATCH_BYTES, false));
         }
-        isLoading = false;
+        isReading = false;
         return true;
     }
 
@@ -177,6 +191,11 @@ final class RegistryCache implements WatchListener {
     /** Whether the instances are not kept because they do not fit the heap. */
     boolean isDropped() {
         return index.isDropped();
+    }
+
+    /** Whether there is no snapshot, but one is being loaded. */
+    boolean isLoading() {
+        return index.isLoading();
     }
 
     /** The error for a request that needs a snapshot while there is none. */
@@ -247,9 +266,16 @@ final class RegistryCache implements WatchListener {
     @Override
     public void changed(long watchId, WatchEvents events) {
         if (!isWatching) {
-            return; // The watch of a dropped cache is being cancelled.
+            return; // The watch is being cancelled.
         }
         State before = requireNonNull(state);
+        if (isFarBehind(before, events)) {
+            stream.cancel(watchId);
+            index.setLoading(true);
+            isWatching = false;
+            load();
+            return;
+        }
         RegistrySnapshot.Builder builder = new RegistrySnapshot.Builder(before.snapshot);
         List<RegistryEvent> registryEvents = new ArrayList<>();
         for (Event event : events.events()) {
@@ -278,6 +304,13 @@ final class RegistryCache implements WatchListener {
         } finally {
             done.complete(null);
         }
+    }
+
+    /** Whether a load is cheaper than a replay of the history, as it is after this member has received a snapshot. */
+    private boolean isFarBehind(State current, WatchEvents events) {
+        return !events.events().isEmpty()
+                && replica.revision() - events.events().get(0).getKv().getModRevision()
+                        > minReloadBacklog + current.snapshot.heapBytes() / LOADED_BYTES_PER_REVISION;
     }
 
     private @Nullable RegistryEvent apply(Event event, RegistrySnapshot.Builder builder) {
@@ -323,6 +356,7 @@ final class RegistryCache implements WatchListener {
     @Override
     public void created(long watchId, long revision) {
         isWatching = true;
+        index.setLoading(false);
         listeners.forEach(listener -> listener.accept(List.of()));
     }
 
