@@ -1,5 +1,8 @@
 package io.fairlead.chaos.cli;
 
+import io.fairlead.chaos.real.Workload;
+import java.util.stream.Stream;
+import java.util.EnumSet;
 import io.fairlead.chaos.real.Experiment;
 import io.fairlead.chaos.real.Nemesis;
 import io.fairlead.chaos.real.Plan;
@@ -56,16 +59,30 @@ final class Run implements Callable<Integer> {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            defaultValue = "register",
-            description = "The client workload (default: ${DEFAULT-VALUE}). One of: ${COMPLETION-CANDIDATES}.")
-    private Workloads workload = Workloads.REGISTER;
+            split = ",",
+            description = "Comma-separated client workloads, which run at the same time (default: register)."
+                    + " Values: ${COMPLETION-CANDIDATES}.")
+    private List<Workloads> workloads = List.of();
+
+    @Option(names = "--all-workloads", description = "Run all workloads except churn at the same time.")
+    private boolean allWorkloads;
+
+    @Option(names = "--secure", description = "Enable TLS for clients and peers, and authentication. Needs openssl.")
+    private boolean secure;
+
+    @Option(
+            names = "--server",
+            paramLabel = "FILE",
+            description = "The launcher of an installed server, such as bin/kv-server. Without it, the members run"
+                    + " this build with a small heap.")
+    private @Nullable Path server;
 
     @Option(
             names = "--nemesis",
             paramLabel = "NAME",
             split = ",",
             description = "Comma-separated faults to inject (default: all). Values: ${COMPLETION-CANDIDATES}.")
-    private List<Nemeses> nemeses = List.of(Nemeses.values());
+    private List<Nemeses> nemeses = List.copyOf(EnumSet.complementOf(EnumSet.of(Nemeses.NONE)));
 
     @Option(
             names = "--duration",
@@ -92,7 +109,7 @@ final class Run implements Callable<Integer> {
             names = "--clients",
             paramLabel = "N",
             defaultValue = "10",
-            description = "Number of concurrent clients (default: ${DEFAULT-VALUE}).")
+            description = "Number of concurrent clients of each workload (default: ${DEFAULT-VALUE}).")
     private int clients;
 
     @Option(
@@ -153,20 +170,30 @@ final class Run implements Callable<Integer> {
         long chosen = seed != null ? seed : ThreadLocalRandom.current().nextLong(1_000_000);
         Map<String, Nemesis> byName = new LinkedHashMap<>();
         nemeses.forEach(each -> byName.put(each.toString(), each.create()));
+        if (server != null && (target != Target.FAIRLEAD || !Files.isExecutable(server))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--server must be an executable file, and cannot be combined with --target");
+        }
+        Map<String, Workload> running = new LinkedHashMap<>();
+        Stream.concat(workloads.stream(), allWorkloads ? Workloads.forFaults().stream() : Stream.empty())
+                .forEach(each -> running.put(each.toString(), each.create()));
+        if (running.isEmpty()) {
+            running.put(Workloads.REGISTER.toString(), Workloads.REGISTER.create());
+        }
         PrintWriter out = spec.commandLine().getOut();
         String what = String.format(
                 "%s under %s: %d members, %s, seed %d",
-                workload,
+                String.join(", ", running.keySet()),
                 String.join(", ", byName.keySet()),
                 nodes,
                 duration.toString().substring(2).toLowerCase(Locale.ROOT),
                 chosen);
         out.println(what);
         out.flush();
-        Program newest = target == Target.ETCD ? Program.etcd() : Program.ofThisBuild();
+        Program newest = target == Target.ETCD ? Program.etcd() : server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
         Program first = from == null ? newest : Program.ofBuild(from);
-        Plan plan = new Plan(nodes, first, newest, clients, rate, duration, chosen);
-        Report report = new Experiment(plan, workload.create(), byName).run();
+        Plan plan = new Plan(nodes, first, newest, clients, rate, duration, chosen, secure);
+        Report report = new Experiment(plan, running, byName).run();
         String summary = ExperimentSummary.of(report);
         out.print(summary);
         out.println("page       " + write(chosen, new ExperimentPage(what + "\n" + summary, report).html()));

@@ -17,9 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Members on this machine, each a process that ends with this one. Any thread may use it. */
 public final class Cluster implements AutoCloseable {
+    /** The name and password of the administrator. */
+    public static final String ROOT = "root";
+
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final Plan plan;
+    private final Optional<Tls> tls;
     private final List<Member> members = new ArrayList<>();
     private final @Nullable Network network = SocketOwner.isKnown() ? new Network() : null;
     private final Path directory;
@@ -32,11 +36,12 @@ public final class Cluster implements AutoCloseable {
      *
      * @param directory for data and logs
      */
-    Cluster(Path directory, Plan plan) throws IOException {
+    Cluster(Path directory, Plan plan) throws IOException, InterruptedException {
         this.directory = directory;
         this.plan = plan;
+        this.tls = plan.isSecure() ? Optional.of(Tls.create(directory)) : Optional.empty();
         for (int i = 1; i <= plan.members(); i++) {
-            Member member = new Member("n" + i, directory, plan.program());
+            Member member = new Member("n" + i, directory, plan.program(), tls);
             if (network != null) {
                 member.advertise(network.lead(member));
             }
@@ -180,6 +185,36 @@ public final class Cluster implements AutoCloseable {
         members.forEach(member -> member.gateway().askAs(name));
     }
 
+    /** Enables authentication unless it is enabled, and makes all clients log in as {@value #ROOT}. */
+    public void enableAuthentication() throws IOException, InterruptedException {
+        if (user.isEmpty()) {
+            ask("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"root\"}");
+            ask("/v3/auth/role/add", "{\"name\":\"root\"}");
+            ask("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+            ask("/v3/auth/enable", "{}");
+            askAs(ROOT);
+            awaitServing();
+        }
+    }
+
+    /** Whether a majority of the members is up and can reach each other in both directions. */
+    public boolean hasMajorityUp() throws InterruptedException {
+        List<Member> up = new ArrayList<>();
+        for (Member member : members) {
+            if (member.isUp()) {
+                up.add(member);
+            }
+        }
+        return up.stream()
+                .anyMatch(one -> up.stream().filter(other -> areConnected(one, other)).count() > members.size() / 2);
+    }
+
+    private boolean areConnected(Member one, Member other) {
+        return one == other
+                || network == null
+                || !(network.link(one, other).isCut() || network.link(other, one).isCut());
+    }
+
     /** As whom members are asked; empty if that is nobody. */
     public String user() {
         return user;
@@ -187,7 +222,7 @@ public final class Cluster implements AutoCloseable {
 
     /** A member of a cluster of its own, beside this one: it is not among {@link #members()}, but ends with them. */
     public Member aside(String name) {
-        Member member = new Member(name, directory, plan.program());
+        Member member = new Member(name, directory, plan.program(), tls);
         member.belongsTo(member + "=" + member.peerUrl());
         asides.add(member);
         return member;

@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import java.util.Locale;
 import io.fairlead.chaos.check.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ public final class Experiment {
     private static final int MAX_SLICES = 600;
 
     private final Plan plan;
-    private final Workload workload;
+    private final Map<String, Workload> workloads;
     private final Map<String, Nemesis> nemeses;
     private final SplittableRandom random;
     private final Map<String, String> skipped = new LinkedHashMap<>();
@@ -39,8 +40,13 @@ public final class Experiment {
      * @param nemeses by their names
      */
     public Experiment(Plan plan, Workload workload, Map<String, Nemesis> nemeses) {
+        this(plan, Map.of("history", workload), nemeses);
+    }
+
+    /** An experiment in which several workloads, given by their names, run at the same time. */
+    public Experiment(Plan plan, Map<String, Workload> workloads, Map<String, Nemesis> nemeses) {
         this.plan = plan;
-        this.workload = workload;
+        this.workloads = new LinkedHashMap<>(workloads);
         this.nemeses = new LinkedHashMap<>(nemeses);
         this.random = new SplittableRandom(plan.seed());
     }
@@ -66,13 +72,26 @@ public final class Experiment {
             if (nemeses.isEmpty()) {
                 Verdict none = new Verdict.Unknown("none of these faults can be made here");
                 return new Report(
-                        newTimeline(), List.of(), skipped, 0, Map.of("there is an experiment", none), directory);
+                        newTimeline(), List.of(), skipped, 0, Map.of("there is an experiment", none), List.of(), directory);
             }
-            workload.arrange(cluster);
+            workloads.values().forEach(workload -> workload.arrange(cluster));
             cluster.startAll();
             cluster.awaitServing();
-            try (Journal journal = new Journal(directory.resolve("history.jsonl"), newTimeline())) {
-                report = observe(cluster, journal, directory);
+            if (plan.isSecure()) {
+                cluster.enableAuthentication();
+            }
+            Timeline timeline = newTimeline();
+            List<Running> all = new ArrayList<>();
+            try {
+                for (Map.Entry<String, Workload> each : workloads.entrySet()) {
+                    Path file = directory.resolve((workloads.size() == 1 ? "history" : each.getKey()) + ".jsonl");
+                    all.add(new Running(each.getKey(), each.getValue(), new Journal(file, timeline)));
+                }
+                report = observe(cluster, all, timeline, directory);
+            } finally {
+                for (Running each : all) {
+                    each.journal.close();
+                }
             }
         }
         if (report.isRight()) {
@@ -86,19 +105,44 @@ public final class Experiment {
         return new Timeline(slice.compareTo(MIN_SLICE) < 0 ? MIN_SLICE : slice);
     }
 
-    private Report observe(Cluster cluster, Journal journal, Path directory) throws Exception {
+    private Report observe(Cluster cluster, List<Running> all, Timeline timeline, Path directory) throws Exception {
         long firstTerm = cluster.term();
-        workload.prepare(session(cluster, journal, 0));
-        List<Fault> faults = breakUnderLoad(cluster, journal);
+        for (Running each : all) {
+            each.workload.prepare(session(cluster, each.journal, 0));
+        }
+        List<Fault> faults = breakUnderLoad(cluster, all, timeline);
         long elections = Math.max(firstTerm, cluster.term()) - firstTerm;
         if (verdicts.isEmpty()) {
-            workload.finish(session(cluster, journal, 0));
+            for (Running each : all) {
+                each.workload.finish(session(cluster, each.journal, 0));
+            }
             verdicts.put("members hold the same", Agreement.check(cluster));
             verdicts.put("nobody ends by itself", cluster.checkCollapses());
         }
         nemeses.values().forEach(nemesis -> verdicts.putAll(nemesis.verdicts()));
-        verdicts.put("clients saw what can be", workload.judge(journal));
-        return new Report(journal.timeline(), faults, skipped, elections, verdicts, directory);
+        List<String> figures = new ArrayList<>();
+        for (Running each : all) {
+            verdicts.put(all.size() == 1 ? "clients saw what can be" : each.name, each.judge());
+            if (all.size() > 1) {
+                figures.add(String.format(
+                        Locale.ROOT,
+                        "%s: %,d calls succeeded, %,d failed",
+                        each.name,
+                        each.journal.successes(),
+                        each.journal.failures()));
+            }
+            figures.addAll(each.workload.figures());
+        }
+        return new Report(timeline, faults, skipped, elections, verdicts, figures, directory);
+    }
+
+    private record Running(String name, Workload workload, Journal journal) {
+        /** A history of only failed calls has no anomaly, but proves nothing. */
+        Verdict judge() throws IOException {
+            return journal.successes() == 0
+                    ? new Verdict.Unknown("no call succeeded: " + journal.lastFailure())
+                    : workload.judge(journal);
+        }
     }
 
     private void prepareNemeses(Cluster cluster) throws Exception {
@@ -109,19 +153,21 @@ public final class Experiment {
         nemeses.keySet().removeAll(skipped.keySet());
     }
 
-    private List<Fault> breakUnderLoad(Cluster cluster, Journal journal) throws Exception {
-        FaultScheduler misfortunes = new FaultScheduler(cluster, nemeses, random.split(), journal.timeline());
+    private List<Fault> breakUnderLoad(Cluster cluster, List<Running> all, Timeline timeline) throws Exception {
+        FaultScheduler misfortunes = new FaultScheduler(cluster, nemeses, random.split(), timeline);
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Future<?>> clients = new ArrayList<>();
-        for (int i = 0; i < plan.clients(); i++) {
-            Session session = session(cluster, journal, i);
-            clients.add(threads.submit(() -> {
-                workload.work(session);
-                return true;
-            }));
+        for (Running each : all) {
+            for (int i = 0; i < each.workload.clients(plan.clients()); i++) {
+                Session session = session(cluster, each.journal, i);
+                clients.add(threads.submit(() -> {
+                    each.workload.work(session);
+                    return true;
+                }));
+            }
         }
         try {
-            journal.timeline().awaitAnswers(CALLS_BEFORE, PATIENCE);
+            timeline.awaitAnswers(CALLS_BEFORE, PATIENCE);
             misfortunes.strikeFor(plan.duration());
         } catch (NotServingException e) {
             verdicts.put("the cluster recovers", new Verdict.NotLinearizable(String.valueOf(e.getMessage())));
@@ -136,6 +182,6 @@ public final class Experiment {
     }
 
     private Session session(Cluster cluster, Journal journal, int number) {
-        return new Session(cluster, journal, number, random.split(), plan.pause(), end);
+        return new Session(cluster, journal, number, random.split(), plan.pause(workloads.size()), end);
     }
 }

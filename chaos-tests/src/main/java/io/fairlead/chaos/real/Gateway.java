@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -15,19 +16,44 @@ import java.time.Duration;
 public final class Gateway {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
-
     private static final int UNAUTHORIZED = 401;
 
     private final String url;
+    private final HttpClient client;
     private volatile String user = "";
     private volatile String token = "";
 
-    Gateway(String url) {
+    Gateway(String url, Optional<Tls> tls) {
         this.url = url;
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+        tls.ifPresent(trusted -> builder.sslContext(trusted.clientContext()));
+        this.client = builder.build();
+    }
+
+    /** An HTTP client that trusts the member. */
+    public HttpClient client() {
+        return client;
+    }
+
+    /** The user that clients log in as, whose password is the same as the name; empty for none. */
+    public String user() {
+        return user;
+    }
+
+    /** A login token of {@link #user}; empty if there is no user. */
+    public String token() throws IOException, InterruptedException {
+        if (!user.isEmpty() && token.isEmpty()) {
+            String login = "{\"name\":\"" + user + "\",\"password\":\"" + user + "\"}";
+            token = send("/v3/auth/authenticate", login).path("token").asText();
+        }
+        return token;
+    }
+
+    /** Discards the login token if a response says that it has expired. */
+    public void checkToken(HttpResponse<?> response) {
+        if (response.statusCode() == UNAUTHORIZED) {
+            token = "";
+        }
     }
 
     /** Asks as this user from now on, whose password is his name; the empty name is nobody's. */
@@ -45,10 +71,7 @@ public final class Gateway {
      * @throws IOException if there is none in two seconds, or if it is an error
      */
     public JsonNode post(String path, String body) throws IOException, InterruptedException {
-        if (!user.isEmpty() && token.isEmpty()) {
-            String login = "{\"name\":\"" + user + "\",\"password\":\"" + user + "\"}";
-            token = send("/v3/auth/authenticate", login).path("token").asText();
-        }
+        var unused = token();
         return send(path, body);
     }
 
@@ -68,10 +91,8 @@ public final class Gateway {
     }
 
     private JsonNode read(String path, HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
-        if (response.statusCode() == UNAUTHORIZED) {
-            token = ""; // It counts no more; the next question brings a new one.
-        }
+        HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+        checkToken(response);
         if (response.statusCode() != 200) {
             throw new IOException(path + " is answered with " + response.statusCode() + ": " + response.body());
         }

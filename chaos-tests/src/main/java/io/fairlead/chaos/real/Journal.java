@@ -25,6 +25,9 @@ public final class Journal implements AutoCloseable {
     private final BufferedWriter lines;
     private final Timeline timeline;
     private long processes;
+    private long successes;
+    private long failures;
+    private String lastFailure = "";
 
     Journal(Path file, Timeline timeline) throws IOException {
         this.file = file;
@@ -55,6 +58,27 @@ public final class Journal implements AutoCloseable {
         };
         write(type, call.process(), now, seen);
         timeline.add(call.began(), now, outcome);
+        successes += outcome == Outcome.OK ? 1 : 0;
+    }
+
+    synchronized void noteFailure(Throwable cause) {
+        failures++;
+        lastFailure = cause.toString();
+    }
+
+    /** The number of calls that succeeded. */
+    synchronized long successes() {
+        return successes;
+    }
+
+    /** The number of calls that failed or timed out. */
+    public synchronized long failures() {
+        return failures;
+    }
+
+    /** The cause of the last failed call; empty if there was none. */
+    public synchronized String lastFailure() {
+        return lastFailure;
     }
 
     private void write(String type, long process, long now, Map<String, ?> further) throws IOException {
@@ -65,11 +89,6 @@ public final class Journal implements AutoCloseable {
         line.putAll(further);
         lines.write(JSON.writeValueAsString(line));
         lines.newLine();
-    }
-
-    /** How the calls went. */
-    Timeline timeline() {
-        return timeline;
     }
 
     /** Judges everything that was written. */

@@ -27,6 +27,10 @@ public final class Link {
         cut = true;
     }
 
+    synchronized boolean isCut() {
+        return cut;
+    }
+
     /**
      * Makes whatever passes late.
      *

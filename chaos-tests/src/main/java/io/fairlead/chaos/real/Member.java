@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
@@ -26,10 +27,12 @@ public final class Member {
     private final Path log;
     private final int clientPort = FreePort.next();
     private final int peerPort = FreePort.next();
-    private final Gateway gateway = new Gateway(clientUrl());
+    private final Optional<Tls> tls;
+    private final Gateway gateway;
     private final Map<String, String> environment = new HashMap<>();
     private final List<String> options = new ArrayList<>();
     private int advertisedPort = peerPort;
+    private int zooKeeperPort;
     private String initialCluster = "";
     private String initialState = "new";
     private Program program;
@@ -41,8 +44,11 @@ public final class Member {
     private int collapses;
     private boolean retired;
 
-    Member(String name, Path directory, Program program) {
+    Member(String name, Path directory, Program program, Optional<Tls> tls) {
         this.name = name;
+        this.tls = tls;
+        this.gateway = new Gateway(url(clientPort), tls);
+        tls.ifPresent(own -> options.addAll(own.serverOptions()));
         this.disk = directory.resolve(name);
         this.log = directory.resolve(name + ".log");
         this.program = program;
@@ -55,19 +61,30 @@ public final class Member {
 
     /** Where its clients reach it. */
     public String clientUrl() {
-        return "http://127.0.0.1:" + clientPort;
+        return url(clientPort);
+    }
+
+    private String url(int port) {
+        return (tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + port;
+    }
+
+    /** The certificate of its ports; empty if they do not use TLS. */
+    public Optional<Tls> tls() {
+        return tls;
     }
 
     /** Has it serve clients of ZooKeeper from its next start on, and answers where. */
     public synchronized String serveZooKeeper() {
-        int port = FreePort.next();
-        options.add("--zookeeper-port=" + port);
-        return "127.0.0.1:" + port;
+        if (zooKeeperPort == 0) {
+            zooKeeperPort = FreePort.next();
+            options.add("--zookeeper-port=" + zooKeeperPort);
+        }
+        return "127.0.0.1:" + zooKeeperPort;
     }
 
     /** Where its peers look for it. */
     public synchronized String peerUrl() {
-        return "http://127.0.0.1:" + advertisedPort;
+        return url(advertisedPort);
     }
 
     /** Where it listens for its peers. */
@@ -144,7 +161,7 @@ public final class Member {
         List<String> command = new ArrayList<>(program.command());
         command.addAll(List.of("--name", name, "--data-dir", data().toString()));
         command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
-        command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:" + peerPort));
+        command.addAll(List.of("--listen-peer-urls", url(peerPort)));
         command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
         command.addAll(List.of("--initial-cluster-state", initialState, "--initial-cluster", initialCluster));
         command.addAll(options);
@@ -251,6 +268,23 @@ public final class Member {
         if (volume != null) {
             volume.unmount();
             volume = null;
+        }
+    }
+
+    /** Whether it runs, has finished starting, and has a disk that it can write to. It may lack a leader. */
+    boolean isUp() throws InterruptedException {
+        Volume own;
+        synchronized (this) {
+            own = volume;
+        }
+        try {
+            if (!isAwake() || (own != null && own.isFull())) {
+                return false;
+            }
+            gateway().get("/version");
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -36,6 +36,11 @@ public record Program(List<String> command) {
                 System.getProperty("java.class.path")));
     }
 
+    /** An installed server, with its own JVM options. */
+    public static Program ofLauncher(Path launcher) {
+        return new Program(List.of(launcher.toAbsolutePath().toString()));
+    }
+
     /** The etcd that is installed here. */
     public static Program etcd() {
         return new Program(List.of("etcd", "--logger", "zap"));
@@ -49,7 +54,7 @@ public record Program(List<String> command) {
     }
 
     boolean isJava() {
-        return command.contains(MAIN);
+        return !command.get(0).equals("etcd");
     }
 
     private static Program java(String classPath) {

@@ -13,6 +13,7 @@ import java.util.Map;
  * @param skipped nemeses that cannot be had here, and why
  * @param elections how many terms began after the first leader was found
  * @param verdicts what was judged, and how
+ * @param figures what the workloads measured, one line each
  * @param directory with history, logs and data; it is gone if everything was right
  */
 public record Report(
@@ -21,6 +22,7 @@ public record Report(
         Map<String, String> skipped,
         long elections,
         Map<String, Verdict> verdicts,
+        List<String> figures,
         Path directory) {
     /** Tells if everything was judged, and found to be right. */
     public boolean isRight() {

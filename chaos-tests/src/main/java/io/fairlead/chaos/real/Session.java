@@ -1,5 +1,9 @@
 package io.fairlead.chaos.real;
 
+import java.io.UncheckedIOException;
+import javax.net.ssl.SSLException;
+import java.nio.charset.StandardCharsets;
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.fairlead.chaos.check.Operation.Outcome;
@@ -70,12 +74,29 @@ public final class Session {
         for (int i = 0; i < urls.length; i++) {
             urls[i] = members[i].clientUrl();
         }
-        return Client.builder().endpoints(urls).connectTimeout(Duration.ofSeconds(2));
+        ClientBuilder builder = Client.builder().endpoints(urls).connectTimeout(Duration.ofSeconds(2));
+        ByteSequence user = ByteSequence.from(members[0].gateway().user(), StandardCharsets.UTF_8);
+        if (!user.isEmpty()) {
+            builder.user(user).password(user);
+        }
+        Tls tls = members[0].tls().orElse(null);
+        try {
+            return tls == null
+                    ? builder
+                    : builder.sslContext(context -> context.trustManager(tls.certificate().toFile()));
+        } catch (SSLException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Waits until it is time for the next call, and tells whether there should be one. */
     public boolean goesOn() throws InterruptedException {
         return !end.await(pauseNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Waits for a time instead of the usual pause, and tells whether the experiment goes on. */
+    public boolean goesOnAfter(Duration time) throws InterruptedException {
+        return !end.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -97,6 +118,7 @@ public final class Session {
             return Optional.of(got);
         } catch (ExecutionException | TimeoutException e) {
             answer.cancel(true);
+            journal.noteFailure(e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e);
             journal.end(call, Outcome.UNKNOWN, Map.of());
             process = journal.newProcess();
             end.await(REST_AFTER_FAILURE_MILLIS, TimeUnit.MILLISECONDS);

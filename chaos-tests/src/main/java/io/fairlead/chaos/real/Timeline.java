@@ -85,7 +85,8 @@ public final class Timeline {
             if (ended - lastSuccess > GAP_NANOS) {
                 gaps.add(new Gap(lastSuccess, ended));
             }
-            lastSuccess = ended;
+            // Several journals report here, so the times can be slightly out of order.
+            lastSuccess = lastSuccess == Long.MAX_VALUE ? ended : Math.max(lastSuccess, ended);
             notifyAll();
         }
     }

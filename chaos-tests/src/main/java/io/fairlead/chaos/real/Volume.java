@@ -69,6 +69,10 @@ public final class Volume {
         Files.deleteIfExists(filler());
     }
 
+    boolean isFull() {
+        return Files.exists(filler());
+    }
+
     private Path filler() {
         return mountPoint.resolve("filler");
     }

@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import java.util.List;
 import io.fairlead.chaos.check.Verdict;
 import java.io.IOException;
 
@@ -22,6 +23,16 @@ public interface Workload {
 
     /** Looks at what is left. The faults are healed, and all clients have ended. */
     default void finish(Session session) throws Exception {}
+
+    /** The number of clients that run {@link #work}, given the number that the user asked for. */
+    default int clients(int requested) {
+        return requested;
+    }
+
+    /** Lines with measurements for the report. */
+    default List<String> figures() {
+        return List.of();
+    }
 
     /** Judges what was seen, most often by {@link Journal#judge}. */
     Verdict judge(Journal journal) throws IOException;

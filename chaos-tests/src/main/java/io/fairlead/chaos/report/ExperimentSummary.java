@@ -25,6 +25,7 @@ public final class ExperimentSummary {
         ExperimentSummary summary = new ExperimentSummary(report);
         summary.calls();
         summary.faults();
+        report.figures().forEach(figure -> summary.line("measured", "%s", figure));
         report.skipped().forEach((nemesis, reason) -> summary.line("skipped", "%s: %s", nemesis, reason));
         report.verdicts().forEach((what, verdict) -> summary.line("verdict", "%s: %s", what, inWords(verdict)));
         return summary.text.toString();

@@ -1,5 +1,7 @@
 package io.fairlead.chaos.real;
 
+import io.fairlead.chaos.check.Verdict;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,7 +10,6 @@ import io.fairlead.chaos.real.workload.Workloads;
 import io.fairlead.chaos.report.ExperimentSummary;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -37,12 +38,20 @@ class ExperimentTest {
 
     /** Nothing to upgrade from, no ring of three, and whatever needs more than a user may do. */
     private static final Set<Nemeses> LEFT_OUT =
-            EnumSet.of(Nemeses.UPGRADE, Nemeses.PARTITION_RING, Nemeses.POWER_LOSS, Nemeses.FULL_DISK);
+            EnumSet.of(Nemeses.UPGRADE, Nemeses.PARTITION_RING, Nemeses.POWER_LOSS, Nemeses.FULL_DISK, Nemeses.NONE);
+
+    /** These share one run, which saves time and covers TLS and authentication. */
+    private static final Set<Workloads> TOGETHER = EnumSet.of(
+            Workloads.NATIVE_REGISTRATION,
+            Workloads.NACOS_REGISTRATION,
+            Workloads.CONSUL_REGISTRATION,
+            Workloads.CONSUL_LOCK,
+            Workloads.AVAILABILITY);
 
     private static Set<Workloads> workloads() {
         String wanted = System.getProperty("workload", "");
-        return Arrays.stream(Workloads.values())
-                .filter(workload -> wanted.isEmpty() || wanted.equals(workload.toString()))
+        return Workloads.forFaults().stream()
+                .filter(workload -> wanted.isEmpty() ? !TOGETHER.contains(workload) : wanted.equals(workload.toString()))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Workloads.class)));
     }
 
@@ -57,6 +66,24 @@ class ExperimentTest {
             drawn.put(nemesis.toString(), nemesis.create());
         }
         return drawn;
+    }
+
+    @Test
+    void several_workloads_run_at_the_same_time_with_tls_and_authentication() throws Exception {
+        Map<String, Workload> workloads = new LinkedHashMap<>();
+        TOGETHER.forEach(workload -> workloads.put(workload.toString(), workload.create()));
+        Program program = Program.ofThisBuild().with(PATIENT);
+        Plan plan = new Plan(3, program, program, 3, 100, DURATION, SEED, true);
+
+        Report report = new Experiment(plan, workloads, Map.of("kill-leader", Nemeses.KILL_LEADER.create())).run();
+
+        Map<String, Verdict> verdicts = new LinkedHashMap<>(report.verdicts());
+        assertThat(verdicts).containsKeys(workloads.keySet().toArray(String[]::new));
+        verdicts.remove(Workloads.AVAILABILITY.toString()); // The length of an outage depends on the machine's load.
+        assertThat(verdicts.values())
+                .as("%skept %s", ExperimentSummary.of(report), report.directory())
+                .allMatch(Verdict::isLinearizable);
+        assertThat(report.figures()).anyMatch(line -> line.startsWith("longest time without a write"));
     }
 
     @ParameterizedTest

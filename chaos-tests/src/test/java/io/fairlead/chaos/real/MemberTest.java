@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ class MemberTest {
     @CsvSource({"true,0", "false,1"})
     void a_refused_start_is_a_collapse_unless_files_were_damaged(
             boolean isDamaged, int collapses, @TempDir Path directory) throws Exception {
-        Member member = new Member("n1", directory, Program.ofThisBuild().with("--no-such-option"));
+        Member member = new Member("n1", directory, Program.ofThisBuild().with("--no-such-option"), Optional.empty());
         member.setDamaged(isDamaged);
         member.start();
         Condition hasEnded = () -> !member.isRunning();

@@ -49,7 +49,9 @@ public enum Nemeses {
     /** A sync fails. */
     FAILING_SYNC(() -> new Syscalls("fails a sync", "fsync,fdatasync:error=EIO:when=1", true)),
     /** Clocks show another time, or run at another speed. */
-    CLOCK(Clocks::new);
+    CLOCK(Clocks::new),
+    /** No fault. */
+    NONE(NoFault::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // a constructor
     private final Supplier<Nemesis> nemesis;

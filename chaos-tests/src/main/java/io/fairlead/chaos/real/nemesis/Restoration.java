@@ -59,6 +59,7 @@ final class Restoration implements Nemesis {
         if (!cluster.user().isEmpty()) {
             command.addAll(List.of("--user", cluster.user() + ":" + cluster.user()));
         }
+        member.tls().ifPresent(tls -> command.add("--cacert=" + tls.certificate()));
         command.addAll(List.of("snapshot", "save", file.toString()));
         try {
             Shell.run(command.toArray(String[]::new));

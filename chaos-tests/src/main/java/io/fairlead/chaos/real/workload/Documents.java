@@ -55,8 +55,7 @@ final class Documents implements Workload {
 
     private static CompletableFuture<HttpResponse<String>> done(
             String method, Session session, String name, String body, String... headers) {
-        String url = session.home().clientUrl() + "/config/v1/documents/" + name;
-        return Http.send(method, url, body, headers).thenApply(answer -> {
+        return Http.send(session, method, "/config/v1/documents/" + name, body, headers).thenApply(answer -> {
             int status = answer.statusCode();
             if (status != 200 && status != 404 && status != CONFLICT) {
                 throw new IllegalStateException(answer + " " + answer.body());

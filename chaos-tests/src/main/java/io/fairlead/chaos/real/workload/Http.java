@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real.workload;
 
+import io.fairlead.chaos.real.Gateway;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -7,7 +8,6 @@ import io.fairlead.chaos.real.Member;
 import io.fairlead.chaos.real.Session;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -20,31 +20,69 @@ import java.util.concurrent.Flow;
 final class Http {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final HttpClient CLIENT = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
 
     private Http() {}
 
     /**
-     * Sends a request.
+     * Sends a request to a client's own member.
      *
      * @param headers names and values by turns
      * @return the answer; fails if the server could not say what has become of the request
      */
-    static CompletableFuture<HttpResponse<String>> send(String method, String url, String body, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
-                .timeout(TIMEOUT)
-                .header("Content-Type", "application/json")
-                .method(method, BodyPublishers.ofString(body));
-        if (headers.length > 0) {
-            request.headers(headers);
+    static CompletableFuture<HttpResponse<String>> send(
+            Session session, String method, String path, String body, String... headers) {
+        Gateway gateway = session.home().gateway();
+        return request(session.home(), path).thenCompose(request -> {
+            request.header("Content-Type", "application/json").method(method, BodyPublishers.ofString(body));
+            if (headers.length > 0) {
+                request.headers(headers);
+            }
+            return gateway.client().sendAsync(request.build(), BodyHandlers.ofString());
+        }).thenCompose(answer -> {
+            gateway.checkToken(answer);
+            return answer.statusCode() < 500
+                    ? CompletableFuture.completedFuture(answer)
+                    : CompletableFuture.failedFuture(new IOException(answer + " " + answer.body()));
+        });
+    }
+
+    /** Starts a request with the credentials that its protocol expects. */
+    private static CompletableFuture<HttpRequest.Builder> request(Member member, String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(member.clientUrl() + path)).timeout(TIMEOUT);
+        String user = member.gateway().user();
+        try {
+            if (user.isEmpty()) {
+                return CompletableFuture.completedFuture(request);
+            } else if (path.startsWith("/v3/")) {
+                request.header("Authorization", member.gateway().token());
+            } else if (path.startsWith("/nacos/")) {
+                request.header("accessToken", member.gateway().token());
+            } else {
+                request.header("Authorization", "Basic " + Sets.base64(user + ":" + user));
+            }
+            return CompletableFuture.completedFuture(request);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return CompletableFuture.failedFuture(e);
         }
-        return CLIENT.sendAsync(request.build(), BodyHandlers.ofString())
-                .thenCompose(answer -> answer.statusCode() < 500
-                        ? CompletableFuture.completedFuture(answer)
-                        : CompletableFuture.failedFuture(new IOException(answer.toString())));
+    }
+
+    /** Returns false for the status 404, and throws for other errors. */
+    static boolean isFound(HttpResponse<String> response) {
+        if (response.statusCode() >= 300 && response.statusCode() != 404) {
+            throw new IllegalStateException(response + " " + response.body());
+        }
+        return response.statusCode() != 404;
+    }
+
+    /** Returns the body, and throws for any error. */
+    static String body(HttpResponse<String> response) {
+        if (!isFound(response)) {
+            throw new IllegalStateException(response + " " + response.body());
+        }
+        return response.body();
     }
 
     /**
@@ -54,21 +92,14 @@ final class Http {
      * @return the answer; fails if it is an error
      */
     static CompletableFuture<JsonNode> ask(Session session, String method, String body) {
-        return send("POST", session.home().clientUrl() + "/v3/" + method, body).thenApply(answer -> {
-            if (answer.statusCode() != 200) {
-                throw new IllegalStateException(answer + " " + answer.body());
-            }
-            return json(answer.body());
-        });
+        return send(session, "POST", "/v3/" + method, body).thenApply(answer -> json(body(answer)));
     }
 
     /** Calls a method of etcd that has many answers, each of which is a line. */
     static void listen(Member member, String method, String body, Flow.Subscriber<String> lines) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/v3/" + method))
-                .timeout(TIMEOUT)
-                .POST(BodyPublishers.ofString(body))
-                .build();
-        var unused = CLIENT.sendAsync(request, BodyHandlers.fromLineSubscriber(lines))
+        var unused = request(member, "/v3/" + method)
+                .thenCompose(request -> member.gateway().client().sendAsync(
+                        request.POST(BodyPublishers.ofString(body)).build(), BodyHandlers.fromLineSubscriber(lines)))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
                         lines.onError(failure);

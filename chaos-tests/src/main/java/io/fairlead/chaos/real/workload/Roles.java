@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Roles implements Workload {
     private static final int USERS = 4;
-    private static final List<String> ROLES = List.of("r0", "r1");
-    private static final String ROOT = "root";
+    private static final List<String> ROLES = List.of("role0", "role1");
 
     @Override
     public void prepare(Session session) throws Exception {
@@ -44,12 +43,8 @@ final class Roles implements Workload {
             for (int user = 0; user < USERS; user++) {
                 auth.userAdd(bytes(name(user)), bytes(name(user))).get();
             }
-            auth.userAdd(bytes(ROOT), bytes(ROOT)).get();
-            auth.roleAdd(bytes(ROOT)).get();
-            auth.userGrantRole(bytes(ROOT), bytes(ROOT)).get();
-            auth.authEnable().get();
         }
-        session.cluster().askAs(ROOT);
+        session.cluster().enableAuthentication();
     }
 
     private static String name(int user) {
@@ -68,7 +63,7 @@ final class Roles implements Workload {
     public void work(Session session) throws Exception {
         String user = name(session.number() % USERS);
         boolean hasCharge = session.number() < USERS - 1;
-        try (Client root = connect(session, ROOT);
+        try (Client root = session.connect();
                 Client client = connect(session, user)) {
             while (session.goesOn()) {
                 String role = ROLES.get(session.random().nextInt(ROLES.size()));
@@ -124,15 +119,6 @@ final class Roles implements Workload {
     /** As histories have it: a register that nobody has set is null. */
     private static Map<String, @Nullable Object> value(boolean has) {
         return Collections.singletonMap("value", has ? true : null);
-    }
-
-    /** Whoever looks at the cluster afterwards is nobody. */
-    @Override
-    public void finish(Session session) throws Exception {
-        try (Client client = connect(session, ROOT)) {
-            client.getAuthClient().authDisable().get();
-        }
-        session.cluster().askAs("");
     }
 
     @Override

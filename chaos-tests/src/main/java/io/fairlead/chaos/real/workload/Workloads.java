@@ -1,5 +1,7 @@
 package io.fairlead.chaos.real.workload;
 
+import java.util.EnumSet;
+import java.util.Set;
 import io.fairlead.chaos.real.Workload;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -31,13 +33,30 @@ public enum Workloads {
     /** Roles of users. */
     ROLES(Roles::new),
     /** Sessions, ephemeral nodes and watches, through ZooKeeper's client. */
-    ZNODES(Znodes::new);
+    ZNODES(Znodes::new),
+    /** Instances that use the registry's own API. */
+    NATIVE_REGISTRATION(NativeRegistrations::new),
+    /** Instances that use Nacos' HTTP API. */
+    NACOS_REGISTRATION(NacosRegistrations::new),
+    /** Instances that use Consul's agent API. */
+    CONSUL_REGISTRATION(ConsulRegistrations::new),
+    /** Consul's locks and what they protect. */
+    CONSUL_LOCK(ConsulLocks::new),
+    /** Writes that measure outages. */
+    AVAILABILITY(Availability::new),
+    /** Deployments, publications and znode writes at a high rate, without faults. */
+    CHURN(Churn::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // a constructor
     private final Supplier<Workload> workload;
 
     Workloads(Supplier<Workload> workload) {
         this.workload = workload;
+    }
+
+    /** All that tolerate faults. */
+    public static Set<Workloads> forFaults() {
+        return EnumSet.complementOf(EnumSet.of(CHURN));
     }
 
     /** One for an experiment. */

@@ -1,10 +1,11 @@
 package io.fairlead.chaos.real.workload;
 
+import static io.fairlead.chaos.real.workload.ZooKeeperClients.TIMEOUT_MILLIS;
+import static io.fairlead.chaos.real.workload.ZooKeeperClients.complete;
 import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.Condition;
 import io.fairlead.chaos.real.Journal;
-import io.fairlead.chaos.real.Member;
 import io.fairlead.chaos.real.Session;
 import io.fairlead.chaos.real.Workload;
 import java.io.IOException;
@@ -22,9 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -35,7 +34,6 @@ import org.apache.zookeeper.data.Stat;
  */
 final class Znodes implements Workload {
     private static final String SHARED = "/shared";
-    private static final int TIMEOUT_MILLIS = 6_000;
 
     /** Then a client falls silent without a word, and begins another session. */
     private static final int ROUNDS = 100;
@@ -47,11 +45,9 @@ final class Znodes implements Workload {
     /** By the name of its ephemeral node, when a session last asked something that was answered. */
     private final Map<String, Long> heardAt = new ConcurrentHashMap<>();
 
-    private String servers = "";
-
     @Override
     public void arrange(Cluster cluster) {
-        servers = cluster.members().stream().map(Member::serveZooKeeper).collect(Collectors.joining(","));
+        var unused = ZooKeeperClients.servers(cluster);
     }
 
     @Override
@@ -71,14 +67,6 @@ final class Znodes implements Workload {
         }
     }
 
-    private static <T> void complete(CompletableFuture<T> answer, int code, T value) {
-        if (code == 0 || code == KeeperException.Code.NODEEXISTS.intValue()) {
-            answer.complete(value);
-        } else {
-            answer.completeExceptionally(KeeperException.create(KeeperException.Code.get(code)));
-        }
-    }
-
     private final class Client {
         private final Session session;
         private final ZooKeeper zk;
@@ -92,8 +80,7 @@ final class Znodes implements Workload {
 
         Client(Session session) throws IOException {
             this.session = session;
-            zk = new ZooKeeper(
-                    servers, TIMEOUT_MILLIS, event -> watched = SHARED.equals(event.getPath()) ? -1 : watched);
+            zk = ZooKeeperClients.connect(session, event -> watched = SHARED.equals(event.getPath()) ? -1 : watched);
         }
 
         private <T> Optional<T> call(String what, Consumer<CompletableFuture<T>> send)

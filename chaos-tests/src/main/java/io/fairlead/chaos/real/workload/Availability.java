@@ -1,0 +1,93 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.Journal;
+import io.fairlead.chaos.real.Session;
+import io.fairlead.chaos.real.Workload;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes through every member, and measures how long no write succeeds although a majority is up and connected. */
+final class Availability implements Workload {
+    private static final Duration MAX_GAP = Duration.ofSeconds(5);
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private int members;
+
+    /** The time of the last successful write, or the last time at which no majority was up. */
+    private final AtomicLong gapStartNanos = new AtomicLong();
+
+    private volatile Duration longest = Duration.ZERO;
+    private volatile Instant longestEnd = Instant.EPOCH;
+
+    @Override
+    public void arrange(Cluster cluster) {
+        members = cluster.members().size();
+    }
+
+    @Override
+    public void prepare(Session session) {
+        restartGap();
+    }
+
+    /** One for each member, and one that measures. */
+    @Override
+    public int clients(int requested) {
+        return members + 1;
+    }
+
+    @Override
+    public void work(Session session) throws Exception {
+        if (session.number() == members) {
+            restartGap();
+            measure(session);
+            return;
+        }
+        String put = "{\"key\":\"" + Sets.base64("available/" + session.number()) + "\"}";
+        while (session.goesOnAfter(INTERVAL)) {
+            // Without a short timeout, a write that waits for a lost leader would hide that others succeed.
+            session.call(
+                            Map.of("f", "put"),
+                            () -> Http.ask(session, "kv/put", put).orTimeout(2, TimeUnit.SECONDS),
+                            done -> Map.of())
+                    .ifPresent(done -> restartGap());
+        }
+    }
+
+    private void measure(Session session) throws InterruptedException {
+        while (session.goesOnAfter(INTERVAL)) {
+            long now = System.nanoTime();
+            Duration gap = Duration.ofNanos(now - gapStartNanos.get());
+            if (gap.compareTo(INTERVAL.multipliedBy(2)) < 0) {
+                continue;
+            }
+            if (!session.cluster().hasMajorityUp()) {
+                restartGap();
+            } else if (gap.compareTo(longest) > 0) {
+                longest = gap;
+                longestEnd = Instant.now();
+            }
+        }
+    }
+
+    private void restartGap() {
+        gapStartNanos.set(System.nanoTime());
+    }
+
+    @Override
+    public List<String> figures() {
+        return List.of("longest time without a write while a majority was up: " + longest.toMillis() + " ms");
+    }
+
+    @Override
+    public Verdict judge(Journal journal) {
+        return longest.compareTo(MAX_GAP) <= 0
+                ? new Verdict.Linearizable(0)
+                : new Verdict.NotLinearizable("no write succeeded for " + longest.toMillis() + " ms until " + longestEnd);
+    }
+}

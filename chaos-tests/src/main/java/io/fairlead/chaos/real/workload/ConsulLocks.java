@@ -1,0 +1,84 @@
+package io.fairlead.chaos.real.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.history.HistoryModel;
+import io.fairlead.chaos.real.Journal;
+import io.fairlead.chaos.real.Session;
+import io.fairlead.chaos.real.Workload;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Takes locks with Consul sessions, and writes what they protect in transactions that check the session. The fence of a
+ * holder is the key's {@code LockIndex}.
+ */
+final class ConsulLocks implements Workload {
+    private static final int LOCKS = 3;
+    private static final int WRITES = 10;
+    private static final int CONFLICT = 409;
+
+    @Override
+    public void work(Session session) throws Exception {
+        while (session.goesOn()) {
+            String lock = "locks/" + session.random().nextInt(LOCKS);
+            // A session has no effect on the history until it holds the lock.
+            Optional<String> id = session.call(
+                    Map.of("f", "release", "key", lock),
+                    () -> Http.send(session, "PUT", "/v1/session/create", "{\"TTL\":\"10s\",\"LockDelay\":\"1ms\"}")
+                            .thenApply(response -> Http.json(Http.body(response)).path("ID").asText()),
+                    created -> Map.of());
+            if (id.isPresent()) {
+                use(session, lock, id.get());
+                session.call(
+                        Map.of("f", "release", "key", lock),
+                        () -> Http.send(session, "PUT", "/v1/session/destroy/" + id.get(), "").thenApply(Http::body),
+                        destroyed -> Map.of());
+            }
+        }
+    }
+
+    private static void use(Session session, String lock, String id) throws Exception {
+        Optional<Long> fence = session.call(
+                Map.of("f", "acquire", "key", lock),
+                () -> transact(session, operation("lock", lock, id))
+                        .thenApply(result -> result.orElseThrow().path("LockIndex").asLong()),
+                index -> Map.of("fence", index));
+        boolean isHolder = fence.isPresent();
+        for (int i = 0; i < WRITES && isHolder && session.goesOn(); i++) {
+            isHolder = session.call(
+                            Map.of("f", "write", "key", lock),
+                            () -> transact(
+                                    session,
+                                    operation("check-session", lock, id) + "," + operation("set", "data/" + lock, "")),
+                            result -> Map.of(
+                                    "done", result.isPresent(),
+                                    "fence", fence.get(),
+                                    "revision", result.map(key -> key.path("ModifyIndex").asLong()).orElse(0L)))
+                    .flatMap(result -> result)
+                    .isPresent();
+        }
+    }
+
+    private static String operation(String verb, String key, String session) {
+        return "{\"KV\":{\"Verb\":\"" + verb + "\",\"Key\":\"" + key + "\",\"Session\":\"" + session + "\"}}";
+    }
+
+    /** Returns the key of the last operation; empty if the transaction was rolled back. */
+    private static CompletableFuture<Optional<JsonNode>> transact(Session session, String operations) {
+        return Http.send(session, "PUT", "/v1/txn", "[" + operations + "]").thenApply(response -> {
+            if (response.statusCode() == CONFLICT) {
+                return Optional.empty();
+            }
+            JsonNode results = Http.json(Http.body(response)).path("Results");
+            return Optional.of(results.path(results.size() - 1).path("KV"));
+        });
+    }
+
+    @Override
+    public Verdict judge(Journal journal) throws IOException {
+        return journal.judge(HistoryModel.FENCES);
+    }
+}

@@ -1,0 +1,102 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.Member;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Samples what the members use, and checks that it has stopped growing: the average of the last quarter of a run may
+ * exceed that of the quarter before by {@value #TOLERANCE_PERCENT}%.
+ *
+ * <p><b>Threads:</b> one at a time.
+ */
+final class Resources {
+    private static final int TOLERANCE_PERCENT = 10;
+    private static final int QUARTERS = 4;
+
+    /** Ten minutes. Heap and disk grow and shrink in cycles, and a shorter run has too few of them. */
+    private static final int MIN_SAMPLES = 120;
+
+    private static final double MIB = 1 << 20;
+
+    private final Map<String, List<Double>> samples = new LinkedHashMap<>();
+
+    /** Records the largest value of any member for each resource. */
+    void sample(Cluster cluster) throws IOException, InterruptedException {
+        Map<String, Double> largest = new LinkedHashMap<>();
+        for (Member member : cluster.members()) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/metrics"))
+                    .timeout(Duration.ofSeconds(30))
+                    .build();
+            String page = member.gateway().client().send(request, HttpResponse.BodyHandlers.ofString()).body();
+            double heap = metric(page, "jvm_memory_pool_collection_used_bytes");
+            largest.merge("heap after garbage collection, MiB", heap / MIB, Math::max);
+            largest.merge("resident memory, MiB", metric(page, "process_resident_memory_bytes") / MIB, Math::max);
+            largest.merge("file descriptors", metric(page, "process_open_fds"), Math::max);
+            largest.merge("threads", metric(page, "jvm_threads_current"), Math::max);
+            largest.merge("disk, MiB", sizeOf(member.data().toFile()) / MIB, Math::max);
+        }
+        largest.forEach(this::add);
+    }
+
+    void add(String resource, double value) {
+        samples.computeIfAbsent(resource, any -> new ArrayList<>()).add(value);
+    }
+
+    /** The sum over all labels. */
+    private static double metric(String page, String name) throws IOException {
+        return page.lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .reduce(Double::sum)
+                .orElseThrow(() -> new IOException("the member has no metric " + name));
+    }
+
+    /** Unlike {@link Files#walk}, this tolerates files that are deleted meanwhile. */
+    private static long sizeOf(File file) {
+        File[] children = file.listFiles();
+        return children == null ? file.length() : Stream.of(children).mapToLong(Resources::sizeOf).sum();
+    }
+
+    private static double average(List<Double> values, int quarter) {
+        return values.subList(values.size() * quarter / QUARTERS, values.size() * (quarter + 1) / QUARTERS).stream()
+                .mapToDouble(value -> value)
+                .average()
+                .orElse(0);
+    }
+
+    List<String> figures() {
+        List<String> lines = new ArrayList<>();
+        samples.forEach((resource, values) -> lines.add(IntStream.range(0, QUARTERS)
+                .mapToObj(quarter -> Long.toString(Math.round(average(values, quarter))))
+                .collect(Collectors.joining(", ", resource + ", by quarter of the run: ", ""))));
+        return lines;
+    }
+
+    Verdict judge() {
+        if (samples.isEmpty() || samples.values().iterator().next().size() < MIN_SAMPLES) {
+            return new Verdict.Unknown("no request failed, but the run is too short to judge the use of resources");
+        }
+        List<String> growing = samples.entrySet().stream()
+                .filter(each -> average(each.getValue(), 3) > average(each.getValue(), 2) * (1 + TOLERANCE_PERCENT / 100.0))
+                .map(Map.Entry::getKey)
+                .toList();
+        return growing.isEmpty()
+                ? new Verdict.Linearizable(samples.size())
+                : new Verdict.NotLinearizable("still growing at the end: " + String.join("; ", growing));
+    }
+}

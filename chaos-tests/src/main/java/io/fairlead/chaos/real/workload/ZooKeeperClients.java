@@ -1,0 +1,51 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.Member;
+import io.fairlead.chaos.real.Session;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.zookeeper.ClientCnxnSocketNetty;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+
+/** Connects ZooKeeper's own client to a cluster, with the cluster's TLS and user. */
+final class ZooKeeperClients {
+    static final int TIMEOUT_MILLIS = 6_000;
+
+    private ZooKeeperClients() {}
+
+    /** Makes the members serve ZooKeeper from their next start on, and returns the connect string. */
+    static String servers(Cluster cluster) {
+        return cluster.members().stream().map(Member::serveZooKeeper).collect(Collectors.joining(","));
+    }
+
+    static ZooKeeper connect(Session session, Watcher watcher) throws IOException {
+        ZKClientConfig config = new ZKClientConfig();
+        session.home().tls().ifPresent(tls -> {
+            config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+            config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
+            config.setProperty("zookeeper.ssl.trustStore.location", tls.certificate().toString());
+            config.setProperty("zookeeper.ssl.trustStore.type", "PEM");
+        });
+        ZooKeeper client = new ZooKeeper(servers(session.cluster()), TIMEOUT_MILLIS, watcher, config);
+        String user = session.cluster().user();
+        if (!user.isEmpty()) {
+            client.addAuthInfo("digest", (user + ":" + user).getBytes(StandardCharsets.UTF_8));
+        }
+        return client;
+    }
+
+    /** Completes a future with the result code of a request. A node that exists already is not an error. */
+    static <T> void complete(CompletableFuture<T> response, int code, T value) {
+        if (code == 0 || code == KeeperException.Code.NODEEXISTS.intValue()) {
+            response.complete(value);
+        } else {
+            response.completeExceptionally(KeeperException.create(KeeperException.Code.get(code)));
+        }
+    }
+}
