@@ -4,6 +4,7 @@
   <includeBaseDirectory>false</includeBaseDirectory>
   <fileSets>
     <fileSet><directory>src/dist/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode><lineEnding>unix</lineEnding></fileSet>
+    <fileSet><directory>src/dist/lib/scripts</directory><outputDirectory>lib/scripts</outputDirectory><fileMode>0644</fileMode><lineEnding>unix</lineEnding></fileSet>
     <fileSet><directory>src/dist/conf</directory><outputDirectory>conf</outputDirectory></fileSet>
     <fileSet><directory>src/dist/monitoring</directory><outputDirectory>monitoring</outputDirectory></fileSet>
     <fileSet><directory>src/dist</directory><outputDirectory>.</outputDirectory><includes><include>Dockerfile</include><include>.dockerignore</include><include>compose.yaml</include><include>kubernetes/**</include></includes></fileSet>

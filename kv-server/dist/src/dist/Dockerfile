@@ -8,7 +8,7 @@ COPY . /usr/lib/fairlead/
 WORKDIR /usr/lib/fairlead
 RUN bin/own-java && bin/slim && bin/faster-start
 # Writes the JVM arguments of bin/kv-server to files, because the final image has no shell.
-RUN home=$PWD && . bin/java.sh \
+RUN home=$PWD && . lib/scripts/java.sh \
   && printf '%s\n' "$natives" "-XX:SharedArchiveFile=$archive" "-Xlog:cds*=off" "-cp $CLASSPATH" io.fairlead.server.Main \
     >lib/member.arguments \
   && printf '%s\n' -Xms8m -Xmx16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-cp $(ls "$PWD"/lib/kv-server-*.jar)" \

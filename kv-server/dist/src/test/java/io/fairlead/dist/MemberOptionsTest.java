@@ -36,7 +36,7 @@ class MemberOptionsTest {
         Path library = Files.createDirectories(jdk.resolve("lib/server")).resolve("libjvm.so");
         Files.writeString(library, hasShenandoah ? "ShenandoahControlThread" : "");
         ProcessBuilder shell = new ProcessBuilder(
-                "sh", "-euc", ". \"$home/bin/member-options.sh\"; echo $options $FAIRLEAD_JAVA_OPTS");
+                "sh", "-euc", ". \"$home/lib/scripts/member-options.sh\"; echo $options $FAIRLEAD_JAVA_OPTS");
         shell.environment().keySet().removeIf(name -> name.contains("JAVA"));
         shell.environment()
                 .putAll(Map.of(

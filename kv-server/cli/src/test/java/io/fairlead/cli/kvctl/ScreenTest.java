@@ -39,15 +39,14 @@ class ScreenTest {
     void install(@TempDir Path directory) throws IOException {
         home = directory;
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "there is no /usr/bin/script: install util-linux");
-        // Copies: kvctl follows links to find its library.
-        Path bin = Files.createDirectory(home.resolve("bin"));
-        for (String script : List.of("kvctl", "kvctl.sh", "java.sh", "locale.sh")) {
-            Files.copy(
-                    Path.of("../dist/src/dist/bin", script), bin.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
+        Path sources = Path.of("../dist/src/dist").toAbsolutePath();
+        Files.createDirectory(home.resolve("bin"));
+        // A copy: kvctl follows links to find its library.
+        Files.copy(sources.resolve("bin/kvctl"), home.resolve("bin/kvctl"), StandardCopyOption.COPY_ATTRIBUTES);
+        writeLibrary(Files.createDirectory(home.resolve("lib")).resolve("all.jar"));
+        for (String shared : List.of("conf", "lib/scripts")) {
+            Files.createSymbolicLink(home.resolve(shared), sources.resolve(shared));
         }
-        Files.createSymbolicLink(
-                home.resolve("conf"), Path.of("../dist/src/dist/conf").toAbsolutePath());
-        writeLibrary(Files.createDirectories(home.resolve("lib")).resolve("all.jar"));
         member = new TestMember();
     }
 

@@ -1,7 +1,7 @@
 # Finds Java 17 or newer. Sourced by the other scripts. Sets $java and $heap. If $home is set, also sets $archive, $log
 # and the class path.
 # Scripts of the source tree also source this file, with a $home that is not built yet or is not a distribution.
-[ ! -f "${home:-}/bin/locale.sh" ] || . "$home/bin/locale.sh"
+[ ! -f "${home:-}/lib/scripts/locale.sh" ] || . "$home/lib/scripts/locale.sh"
 java="${JAVA_HOME:+$JAVA_HOME/bin/}java"
 if [ -x "${home:-}/java/bin/java" ]; then
   java=$home/java/bin/java # created by bin/own-java

@@ -7,14 +7,14 @@ checked=
 [ ! -s "$classes" ] || read -r checked <"$home/lib/kvctl.java" || checked=
 if [ "$checked" -ef "$(command -v "$java")" ]; then # the same file, by any path
   # bin/faster-start has already checked this Java. Skipping the check saves 0.1 s.
-  . "$home/bin/locale.sh"
+  . "$home/lib/scripts/locale.sh"
   CLASSPATH=$(printf '%s:' "$home"/lib/*.jar)
   CLASSPATH=${CLASSPATH%:}
   export CLASSPATH
   natives=-Djava.library.path=$home/lib/native:$home/lib/native/META-INF/native
   shared=-XX:SharedArchiveFile=$classes
 else
-  . "$home/bin/java.sh"
+  . "$home/lib/scripts/java.sh"
   shared=-Xshare:auto
 fi
 # picocli comes first: some of its classes cannot be archived, and loading them would open every jar before it.
