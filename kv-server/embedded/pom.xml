@@ -26,12 +26,34 @@
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></exclusion>
         <exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
+        <!-- Vert.x gRPC declares Guava, but no class in this jar or its dependencies refers to it. -->
+        <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
       </exclusions>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>third-party-notices</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <java sourcefile="${project.basedir}/../dist/src/notices/java/ThirdPartyNotices.java" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.basedir}/../.."/>
+                  <arg file="${project.build.outputDirectory}/META-INF/THIRD-PARTY-NOTICES.txt"/>
+                  <arg pathref="maven.runtime.classpath"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Spring Boot 3 has Netty 4.1, jetcd an older protobuf, and so on: whoever has them keeps them. -->
         <artifactId>maven-shade-plugin</artifactId>
@@ -68,8 +90,7 @@
                 <exclude>META-INF/maven/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/*.kotlin_module</exclude>
-                <exclude>META-INF/LICENSE*</exclude>
-                <exclude>META-INF/NOTICE*</exclude>
+                <exclude>META-INF/LICENSE*</exclude> <!-- the same name in many jars; THIRD-PARTY-NOTICES.txt has each text -->
                 <exclude>META-INF/INDEX.LIST</exclude>
                 <exclude>META-INF/MANIFEST.MF</exclude>
                 <exclude>META-INF/io.netty.versions.properties</exclude>
@@ -79,6 +100,13 @@
           </filters>
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+              <resource>META-INF/NOTICE</resource>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/LICENSE</resource>
+              <file>${project.basedir}/../../LICENSE</file>
+            </transformer>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
               <manifestEntries>
                 <Automatic-Module-Name>io.fairlead.embedded</Automatic-Module-Name>
