@@ -64,6 +64,35 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <execution>
+            <id>third-party-notices</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <java sourcefile="${project.basedir}/src/notices/java/ThirdPartyNotices.java" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.basedir}/../.."/>
+                  <arg file="${project.build.directory}/THIRD-PARTY-NOTICES.txt"/>
+                  <arg pathref="maven.runtime.classpath"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <!-- The archive for this machine. The distribution does not depend on it, so the build continues where none can be made. -->
+          <execution>
+            <id>platform-archive</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <exec executable="${project.basedir}/../package" osfamily="unix" failonerror="false" failifexecutionfails="false">
+                  <env key="JAVA_HOME" value="${java.home}"/>
+                  <arg value="archive"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
           <!-- Members that are started from target/ load their classes from an archive. Where none can be made, they do without. -->
           <execution>
             <id>class-archive</id>
@@ -102,7 +131,7 @@
                 <configuration>
                   <skip>${skipTests}</skip>
                   <executable>${maven.multiModuleProjectDirectory}/.ci/packages</executable>
-                  <commandlineArgs>elsewhere standalone clone debian kubernetes</commandlineArgs>
+                  <commandlineArgs>elsewhere archive standalone clone debian kubernetes</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -7,8 +7,25 @@
     <fileSet><directory>src/dist/lib/scripts</directory><outputDirectory>lib/scripts</outputDirectory><fileMode>0644</fileMode><lineEnding>unix</lineEnding></fileSet>
     <fileSet><directory>src/dist/conf</directory><outputDirectory>conf</outputDirectory></fileSet>
     <fileSet><directory>src/dist/monitoring</directory><outputDirectory>monitoring</outputDirectory></fileSet>
-    <fileSet><directory>src/dist</directory><outputDirectory>.</outputDirectory><includes><include>Dockerfile</include><include>.dockerignore</include><include>compose.yaml</include><include>kubernetes/**</include></includes></fileSet>
-    <fileSet><directory>${project.basedir}/../..</directory><outputDirectory>.</outputDirectory><includes><include>LICENSE</include></includes></fileSet>
+    <fileSet><directory>src/dist</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>Dockerfile</include><include>.dockerignore</include><include>compose.yaml</include><include>kubernetes/**</include></includes></fileSet>
+    <fileSet><directory>${project.basedir}/../..</directory><outputDirectory>.</outputDirectory><includes><include>LICENSE</include><include>CHANGELOG.md</include><include>CONTRIBUTING.md</include><include>SECURITY.md</include></includes></fileSet>
+    <fileSet><directory>${project.build.directory}</directory><outputDirectory>.</outputDirectory><includes><include>THIRD-PARTY-NOTICES.txt</include></includes></fileSet>
+    <!-- The manual, with the sources of its examples but without what running them leaves behind. -->
+    <fileSet>
+      <directory>${project.basedir}/../../docs</directory>
+      <outputDirectory>docs</outputDirectory>
+      <excludes>
+        <exclude>mkdocs_hooks.py</exclude>
+        <exclude>requirements.txt</exclude>
+        <exclude>examples/pom.xml</exclude>
+        <exclude>examples/settings.xml</exclude>
+        <exclude>**/invoker.properties</exclude>
+        <exclude>**/target/**</exclude>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>examples/*/data/**</exclude>
+        <exclude>examples/*/certificates/**</exclude>
+      </excludes>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet><outputDirectory>lib</outputDirectory><useProjectArtifact>false</useProjectArtifact><scope>runtime</scope></dependencySet>

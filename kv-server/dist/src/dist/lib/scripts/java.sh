@@ -4,6 +4,7 @@
 [ ! -f "${home:-}/lib/scripts/locale.sh" ] || . "$home/lib/scripts/locale.sh"
 java="${JAVA_HOME:+$JAVA_HOME/bin/}java"
 if [ -x "${home:-}/java/bin/java" ]; then
+  . "$home/lib/scripts/check-platform.sh"
   java=$home/java/bin/java # created by bin/own-java
 fi
 if ! command -v "$java" >/dev/null 2>&1; then

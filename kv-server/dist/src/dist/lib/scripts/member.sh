@@ -1,4 +1,5 @@
 # Runs a member. Sourced by the start scripts, which set $home, $program (the command name) and $main (the main class).
+. "$home/lib/scripts/check-platform.sh"
 . "$home/lib/scripts/java.sh"
 if [ -s "$archive" ]; then
   classes=-XX:SharedArchiveFile=$archive
