@@ -26,6 +26,7 @@
     <module>kv-server/quickstart</module>
     <module>kv-server/dist</module>
     <module>kv-server/embedded</module>
+    <module>kv-server/rocksdb</module>
     <module>kv-server/spring-boot-starter</module>
     <module>kv-server/client</module>
     <module>kv-server/spring-cloud-starter</module>

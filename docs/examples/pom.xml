@@ -28,6 +28,7 @@
       <groupId>io.fairlead</groupId><artifactId>fairlead-spring-cloud-starter</artifactId>
       <exclusions><exclusion><groupId>org.springframework.cloud</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>linux-x86_64</classifier></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>chaos-tests</artifactId></dependency>
   </dependencies>
 
