@@ -250,6 +250,21 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isTrue();
     }
 
+    /** Check-quorum assumes that the followers were reachable during quiescence, but they have promised nothing. */
+    @Test
+    void leader_that_leaves_quiescence_has_no_lease_until_a_quorum_responds() {
+        Scene scene = leased();
+        QuietScenariosTest.nodesKnowEachOther(scene);
+        scene.elapse(10 * Scene.E);
+        assertThat(scene.core(1).isQuiet()).isTrue();
+
+        scene.hold(message -> message.to() == 1).propose(1).settle();
+
+        assertThat(scene.core(1).isQuiet()).isFalse();
+        assertThat(readsAlone(scene, 1)).isFalse();
+        assertThat(readsAlone(scene.heal().settle(), 1)).isTrue();
+    }
+
     /** Off unless the replicated configuration says so. */
     @Test
     void withoutLeasesTheLeaderAsks() {
