@@ -1,0 +1,255 @@
+package io.fairlead.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.raft.OutcomeUnknownException;
+import io.fairlead.raft.RaftException;
+import io.fairlead.raft.RaftException.Effect;
+import io.fairlead.raft.message.AppendEntries;
+import io.fairlead.raft.message.AppendEntriesReply;
+import io.fairlead.raft.message.ForwardProposals;
+import io.fairlead.raft.message.HeartbeatReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** A proposal is acknowledged only when it is durable, takes effect at most once, and reports its outcome correctly. */
+class ProposalOutcomeTest {
+    private final SteppedCluster cluster =
+            SteppedCluster.ofThree(settings -> settings.retainedEntries(0).retainedBytes(1));
+    private final SteppedNode leader = cluster.node(1);
+    private final SteppedNode follower = cluster.node(2);
+
+    private void assertAllHave(Long... values) {
+        cluster.heal();
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(4));
+        cluster.converge();
+        assertThat(cluster.nodes()).allSatisfy(node -> assertThat(node.values()).containsExactly(values));
+    }
+
+    private void stopReplicationToFollower() {
+        cluster.drop(message -> message instanceof AppendEntries && message.to() == 2);
+    }
+
+    @Test
+    void proposal_completes_only_when_a_majority_has_synced_it() {
+        follower.pause(SteppedNode.LOG_WRITER);
+        cluster.node(3).pause(SteppedNode.LOG_WRITER);
+        CompletableFuture<Long> proposal = leader.propose(1);
+        cluster.settle();
+        assertThat(proposal).isNotDone();
+
+        follower.resume(SteppedNode.LOG_WRITER);
+
+        assertThat(cluster.get(proposal)).isEqualTo(1);
+        assertThat(follower.syncedLog().recovered().last().index())
+                .isEqualTo(leader.status().commitIndex());
+    }
+
+    @Test
+    void follower_whose_sync_fails_acknowledges_nothing_and_stops() {
+        cluster.isolate(3);
+        follower.failingWrites = write -> {
+            follower.failingWrites = later -> false; // A second sync would succeed, but proves nothing.
+            return true;
+        };
+        follower.writes.clear();
+        cluster.sent.clear();
+
+        RaftException failure = cluster.failureOf(leader.propose(1));
+
+        assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(cluster.sent(AppendEntriesReply.class, 2)).isEmpty();
+        assertThat(follower.writes).isEmpty();
+        assertThat(follower.group().stopped()).isCompletedExceptionally();
+    }
+
+    @Test
+    void entries_are_synced_when_a_later_write_of_the_same_batch_needs_no_sync() {
+        cluster.drop(message -> message.from() == 2 && message instanceof HeartbeatReply);
+        follower.pause(SteppedNode.LOG_WRITER);
+        cluster.write(1, 1, 1);
+        cluster.pass(Duration.ofMillis(100));
+
+        follower.resume(SteppedNode.LOG_WRITER);
+        cluster.settle();
+
+        assertThat(follower.syncedLog().recovered().last().index())
+                .isEqualTo(leader.status().commitIndex());
+    }
+
+    @Test
+    void proposals_of_different_members_get_their_own_results() {
+        List<CompletableFuture<Long>> proposals =
+                cluster.nodes().stream().map(node -> node.propose(node.id)).toList();
+
+        assertThat(proposals.stream().map(cluster::get)).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void entry_from_before_a_restart_does_not_complete_a_proposal_after_it() {
+        stopReplicationToFollower();
+        CompletableFuture<Long> before = follower.propose(1);
+        cluster.settle();
+        follower.restart();
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        CompletableFuture<Long> after = follower.propose(2);
+        cluster.settle();
+
+        cluster.heal();
+
+        assertThat(cluster.get(after)).isEqualTo(2);
+        assertThat(before).isNotDone();
+        assertAllHave(1L, 2L);
+    }
+
+    @Test
+    void proposals_that_a_new_leader_has_overwritten_are_retried_once_and_in_order() {
+        cluster.isolate(1);
+        List<CompletableFuture<Long>> proposals = List.of(leader.propose(1), leader.propose(2));
+        cluster.replaceLeader();
+
+        cluster.heal();
+
+        assertThat(proposals.stream().map(cluster::get)).containsExactly(1L, 2L);
+        assertAllHave(1L, 2L);
+    }
+
+    @Test
+    void forwarded_proposal_that_was_lost_is_retried_at_the_next_leader() {
+        cluster.drop(message -> message instanceof ForwardProposals && message.to() == 1);
+        CompletableFuture<Long> proposal = follower.propose(1);
+        cluster.settle();
+
+        cluster.get(leader.group().transferLeadership(3));
+
+        assertThat(cluster.get(proposal)).isEqualTo(1);
+        assertAllHave(1L);
+    }
+
+    @Test
+    void committed_proposal_is_not_retried_when_the_leader_changes_before_it_is_applied() {
+        follower.pause(SteppedNode.APPLIER);
+        CompletableFuture<Long> proposal = follower.propose(1);
+        cluster.settle();
+        cluster.get(leader.group().transferLeadership(3));
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+
+        follower.resume(SteppedNode.APPLIER);
+
+        assertThat(cluster.get(proposal)).isEqualTo(1);
+        assertAllHave(1L);
+    }
+
+    @Test
+    void proposal_for_the_new_leader_is_not_retried_when_the_first_entry_of_its_term_is_applied() {
+        follower.pause(SteppedNode.APPLIER);
+        cluster.get(leader.group().transferLeadership(3));
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        stopReplicationToFollower();
+        CompletableFuture<Long> proposal = follower.propose(1);
+        cluster.settle();
+
+        follower.resume(SteppedNode.APPLIER);
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+
+        assertAllHave(1L);
+        assertThat(proposal).isCompletedWithValue(1L);
+    }
+
+    @Test
+    void proposal_that_a_snapshot_may_contain_has_an_unknown_outcome_and_is_not_retried() {
+        cluster.drop(message -> message.to() == 2);
+        CompletableFuture<Long> proposal = follower.propose(1);
+        cluster.settle();
+        cluster.get(leader.group().transferLeadership(3));
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(2));
+        cluster.get(cluster.node(3).group().takeSnapshot());
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+
+        cluster.heal();
+
+        assertThat(cluster.failureOf(proposal))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("snapshot");
+        assertAllHave(1L);
+    }
+
+    @Test
+    void proposal_that_timed_out_without_a_leader_never_takes_effect() {
+        cluster.isolate(2);
+        cluster.await("no leader", () -> follower.status().leader() == 0);
+
+        assertThat(cluster.failureOf(follower.propose(1)).effect()).isEqualTo(Effect.NONE);
+
+        assertAllHave();
+    }
+
+    @Test
+    void forwarded_proposal_that_timed_out_has_an_unknown_outcome() {
+        stopReplicationToFollower();
+
+        assertThat(cluster.failureOf(follower.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
+
+        assertAllHave(1L);
+    }
+
+    @Test
+    void proposals_that_waited_for_a_leader_precede_later_ones() {
+        cluster.isolate(2);
+        cluster.await("no leader", () -> follower.status().leader() == 0);
+        CompletableFuture<Long> first = follower.propose(1);
+        cluster.settle();
+        follower.pause(SteppedNode.LOOP);
+        cluster.heal();
+        cluster.pass(Duration.ofMillis(100));
+        CompletableFuture<Long> second = follower.propose(2);
+
+        follower.resume(SteppedNode.LOOP);
+
+        assertThat(List.of(cluster.get(first), cluster.get(second))).containsExactly(1L, 2L);
+        assertAllHave(1L, 2L);
+    }
+
+    @Test
+    void stop_reports_an_unknown_outcome_only_for_proposals_that_were_sent() {
+        cluster.isolate(2);
+        CompletableFuture<Long> sent = follower.propose(1);
+        cluster.await("no leader", () -> follower.status().leader() == 0);
+        CompletableFuture<Long> waiting = follower.propose(2);
+        cluster.settle();
+
+        ((Group<Long>) follower.group()).beginClose(Duration.ZERO);
+
+        assertThat(cluster.failureOf(sent).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(cluster.failureOf(waiting).effect()).isEqualTo(Effect.NONE);
+        assertThat(cluster.failureOf(follower.propose(3)).effect()).isEqualTo(Effect.NONE);
+        assertThat(follower.group().stopped()).isCompleted();
+    }
+
+    @Test
+    void proposal_whose_command_fails_in_the_state_machine_has_an_unknown_outcome() {
+        leader.machine().beforeApply = () -> {
+            throw new IllegalStateException("injected error");
+        };
+
+        assertThat(cluster.failureOf(leader.propose(1)).effect()).isEqualTo(Effect.UNKNOWN);
+
+        assertThat(cluster.get(follower.read())).containsExactly(1L);
+    }
+
+    @Test
+    void committed_entries_that_are_not_cached_are_applied_from_the_log() {
+        SteppedCluster uncached = SteppedCluster.ofThree(settings -> settings.logCacheBytes(0));
+        uncached.isolate(2);
+        uncached.write(1, 1, 5);
+        uncached.heal();
+        uncached.converge();
+
+        uncached.node(2).restart();
+        uncached.converge();
+
+        assertThat(uncached.node(2).values()).isEqualTo(ValueList.range(1, 5));
+    }
+}

@@ -1,0 +1,228 @@
+package io.fairlead.raft.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.RaftException;
+import io.fairlead.raft.RaftStatus;
+import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.spi.Transport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+
+/**
+ * Real nodes on one thread in virtual time. A test can hold back messages and workers, and crash a node at any durable
+ * write. Every run is the same.
+ */
+final class SteppedCluster {
+    static final Duration ELECTION_TIMEOUT = Duration.ofMillis(400);
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    final VirtualWorker time = new VirtualWorker();
+    final RaftConfig config;
+    final Membership initial;
+
+    /** All messages that were sent, in order, whether or not they arrived. */
+    final List<RaftMessage> sent = new ArrayList<>();
+
+    /** The messages that {@link #hold} has kept back. */
+    final List<RaftMessage> held = new ArrayList<>();
+
+    private final MemoryNetwork network = new MemoryNetwork();
+    private final Transport wire = network.transport(0);
+    private final Map<Long, SteppedNode> nodes = new TreeMap<>();
+    private Predicate<RaftMessage> holds = message -> false;
+    private Predicate<RaftMessage> drops = message -> false;
+
+    /** Creates the members 1 to {@code voters}, which are not started yet. */
+    SteppedCluster(int voters, UnaryOperator<RaftConfig.Builder> settings) {
+        config = settings.apply(RaftConfig.builder()
+                        .electionTimeout(ELECTION_TIMEOUT)
+                        .heartbeatInterval(Duration.ofMillis(100))
+                        .requestTimeout(REQUEST_TIMEOUT)
+                        .idleGroupsGoQuiet(false))
+                .build();
+        initial = Membership.at(
+                LongStream.rangeClosed(1, voters).mapToObj(id -> "member-" + id).toArray(String[]::new));
+        for (long id = 1; id <= voters; id++) {
+            nodes.put(id, new SteppedNode(this, id));
+        }
+    }
+
+    /** Three running members, of which member 1 is the leader. */
+    static SteppedCluster ofThree() {
+        return ofThree(settings -> settings);
+    }
+
+    static SteppedCluster ofThree(UnaryOperator<RaftConfig.Builder> settings) {
+        return new SteppedCluster(3, settings).start();
+    }
+
+    /** Starts all members and makes member 1 the leader. */
+    SteppedCluster start() {
+        nodes.values().forEach(SteppedNode::start);
+        await("a leader", () -> leader() != 0);
+        pass(ELECTION_TIMEOUT);
+        if (leader() != 1) {
+            get(node(leader()).group().transferLeadership(1));
+            pass(ELECTION_TIMEOUT);
+        }
+        return this;
+    }
+
+    SteppedNode node(long id) {
+        return requireNonNull(nodes.get(id));
+    }
+
+    List<SteppedNode> nodes() {
+        return List.copyOf(nodes.values());
+    }
+
+    /** The running leader with the highest term, or 0. */
+    long leader() {
+        long leader = 0;
+        long term = 0;
+        for (SteppedNode node : nodes.values()) {
+            if (node.isUp()
+                    && node.status().role() == RaftStatus.Role.LEADER
+                    && node.status().term() > term) {
+                leader = node.id;
+                term = node.status().term();
+            }
+        }
+        return leader;
+    }
+
+    /** Isolates the leader, and returns the next one after it has committed an entry. */
+    SteppedNode replaceLeader() {
+        long old = leader();
+        isolate(old);
+        await("another leader", () -> leader() != 0 && leader() != old);
+        pass(ELECTION_TIMEOUT);
+        return node(leader());
+    }
+
+    /** Writes the values {@code from} to {@code to} through a member, and waits for the results. */
+    void write(long member, long from, long to) {
+        LongStream.rangeClosed(from, to)
+                .mapToObj(node(member)::propose)
+                .toList()
+                .forEach(this::get);
+        settle();
+    }
+
+    /** Waits until all members are running, intact, and have applied the leader's whole log. */
+    void converge() {
+        await(
+                "equal members",
+                () -> leader() != 0
+                        && nodes.values().stream()
+                                .allMatch(node -> node.isUp()
+                                        && node.status().standing() == Standing.WHOLE
+                                        && node.status().term()
+                                                == node(leader()).status().term()
+                                        && node.status().appliedIndex()
+                                                == node(leader()).status().lastIndex()));
+        pass(config.heartbeatInterval()); // An idle loop reads the applier's report with the next heartbeat.
+    }
+
+    // ---------------------------------------------------------------------------------------------- network
+
+    Transport connect(long member) {
+        return network.transport(member);
+    }
+
+    void send(RaftMessage message) {
+        sent.add(message);
+        if (drops.test(message)) {
+            return;
+        }
+        if (holds.test(message)) {
+            held.add(message);
+        } else {
+            deliver(message);
+        }
+    }
+
+    /** Delivers a message, even if it would be held or dropped. */
+    void deliver(RaftMessage message) {
+        wire.send(TestCluster.GROUP, message);
+    }
+
+    void hold(Predicate<RaftMessage> rule) {
+        holds = holds.or(rule);
+    }
+
+    void drop(Predicate<RaftMessage> rule) {
+        drops = drops.or(rule);
+    }
+
+    void isolate(long member) {
+        drop(message -> message.from() == member || message.to() == member);
+    }
+
+    /** Removes all rules and delivers the held messages. */
+    void heal() {
+        holds = message -> false;
+        drops = message -> false;
+        held.forEach(this::deliver);
+        held.clear();
+    }
+
+    <M extends RaftMessage> List<M> sent(Class<M> type, long from) {
+        return sent.stream()
+                .filter(message -> type.isInstance(message) && message.from() == from)
+                .map(type::cast)
+                .toList();
+    }
+
+    // ------------------------------------------------------------------------------------------------- time
+
+    /** Runs everything that is due now. */
+    void settle() {
+        time.pass(0);
+    }
+
+    void pass(Duration duration) {
+        time.pass(duration.toNanos());
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        settle();
+        for (int steps = 0; !condition.getAsBoolean(); steps++) {
+            if (steps == 3_000) {
+                throw new AssertionError("timed out after 30 s of virtual time waiting for " + what);
+            }
+            pass(Duration.ofMillis(10));
+        }
+    }
+
+    <T> T get(CompletionStage<T> stage) {
+        CompletableFuture<T> future = stage.toCompletableFuture();
+        await("a result", future::isDone);
+        return future.join();
+    }
+
+    /** Waits for the exception that the stage must end with. */
+    RaftException failureOf(CompletionStage<?> stage) {
+        return get(stage.handle((result, failure) -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (cause instanceof RaftException known) {
+                return known;
+            }
+            throw new AssertionError("expected a RaftException, but the result is " + result, cause);
+        }));
+    }
+}

@@ -1,0 +1,432 @@
+package io.fairlead.raft.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.fairlead.raft.Consistency;
+import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.RaftNode;
+import io.fairlead.raft.RaftStatus;
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.Entry;
+import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.spi.Damage;
+import io.fairlead.raft.spi.Disk;
+import io.fairlead.raft.spi.DiskFile;
+import io.fairlead.raft.spi.LogStore;
+import io.fairlead.raft.spi.LogStore.Recovered;
+import io.fairlead.raft.spi.SnapshotStore;
+import io.fairlead.raft.spi.Stores;
+import io.fairlead.raft.spi.Transport;
+import io.fairlead.raft.spi.Worker;
+import io.fairlead.raft.spi.Workers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A member of a {@link SteppedCluster}. Its disk survives restarts; a crash loses the log writes that were not synced. */
+final class SteppedNode {
+    static final String LOOP = "raft-loop";
+    static final String LOG_WRITER = "raft-log";
+    static final String APPLIER = "raft-apply";
+    static final String BACKGROUND = "raft-background";
+    static final String SNAPSHOT_WRITER = "raft-snapshot";
+
+    private static final String DIRECTORY = "raft/" + TestCluster.GROUP;
+
+    final long id;
+
+    /** The durable writes so far, such as "sync", "compact", "write configuration" and "delete standing". */
+    final List<String> writes = new ArrayList<>();
+
+    /** The durable writes that fail with an {@link IOException}. */
+    Predicate<String> failingWrites = write -> false;
+
+    /** Whether the state machine keeps its state on disk. */
+    boolean persistent;
+
+    /** What the log reports as corrupt until its repair ends. */
+    @Nullable Damage damage;
+
+    private final SteppedCluster cluster;
+    private final Random random;
+    private MemoryDisk disk = new MemoryDisk();
+    private MemoryStores logs = new MemoryStores();
+    private MemoryStores snapshots = new MemoryStores();
+    private ValueList.Saved saved = ValueList.Saved.NOTHING;
+    private @Nullable Run run;
+    private int writesUntilCrash;
+
+    SteppedNode(SteppedCluster cluster, long id) {
+        this.cluster = cluster;
+        this.id = id;
+        this.random = new Random(id);
+    }
+
+    void start() {
+        start(cluster.initial);
+    }
+
+    void start(Membership initial) {
+        Run next = new Run();
+        run = next;
+        RaftNode node = RaftNode.builder()
+                .clusterId(7)
+                .memberId(id)
+                .config(cluster.config)
+                .disk(next.new CrashingDisk())
+                .stores(next)
+                .transport(next.new Connection())
+                .workers(next)
+                .loops(1)
+                .clock(cluster.time)
+                .randomness(random::nextLong)
+                .build();
+        next.group = node.openGroup(TestCluster.GROUP, initial, next.machine);
+        node.start();
+    }
+
+    void crash() {
+        if (isUp()) {
+            run().isAlive = false;
+            saved = run().machine.saved();
+        }
+    }
+
+    void restart() {
+        crash();
+        start();
+    }
+
+    /** Crashes in place of the {@code count}th durable write from now; 0 cancels that. */
+    void crashAtWrite(int count) {
+        writesUntilCrash = count;
+    }
+
+    /** Makes a new member look like one that has taken part in the group. */
+    void forgetStanding() throws IOException {
+        new StandingFile(disk, DIRECTORY).delete();
+    }
+
+    void loseLog() {
+        crash();
+        logs = new MemoryStores();
+    }
+
+    /** Loses the snapshots and the files of the state machine. */
+    void loseState() {
+        crash();
+        snapshots = new MemoryStores();
+        saved = ValueList.Saved.NOTHING;
+    }
+
+    void loseDisk() {
+        loseLog();
+        loseState();
+        disk = new MemoryDisk();
+    }
+
+    /** Stops a worker from running tasks until it is released. */
+    void pause(String worker) {
+        run().worker(worker).isPaused = true;
+    }
+
+    void resume(String worker) {
+        run().worker(worker).resume();
+    }
+
+    boolean isUp() {
+        return run != null && run.isAlive;
+    }
+
+    RaftGroup<Long> group() {
+        return requireNonNull(run().group);
+    }
+
+    RaftStatus status() {
+        return group().status();
+    }
+
+    ValueList machine() {
+        return run().machine;
+    }
+
+    List<Long> values() {
+        return List.copyOf(machine().values);
+    }
+
+    CompletableFuture<Long> propose(long value) {
+        return group().propose(TestCluster.add(value)).toCompletableFuture();
+    }
+
+    /** A linearizable read of all values. */
+    CompletableFuture<List<Long>> read() {
+        return group().read(Consistency.LINEARIZABLE, this::values).toCompletableFuture();
+    }
+
+    /** The synced part of the log, which a test may change while the node is down. */
+    LogStore syncedLog() {
+        return logs.openLog(disk, DIRECTORY + "/log", new Stores.LogSettings(0, 0, 0, 0, 0, 0));
+    }
+
+    /** The configuration that is recorded for the beginning of the log. */
+    Configuration configurationOnDisk() {
+        try {
+            return ConfigurationFile.ofBeginning(disk, DIRECTORY)
+                    .read()
+                    .orElseThrow()
+                    .configuration();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    SnapshotStore snapshotStore() {
+        return snapshots.openSnapshots(disk, DIRECTORY + "/snapshot");
+    }
+
+    private Run run() {
+        return requireNonNull(run);
+    }
+
+    /** One run of the process. Nothing that it does after its crash has an effect. */
+    private final class Run implements Workers, Stores {
+        private final ValueList machine = new ValueList(saved);
+        private final Map<String, PausableWorker> workers = new TreeMap<>();
+        private @Nullable RaftGroup<Long> group;
+        private @Nullable Worker current;
+        private boolean isAlive = true;
+
+        Run() {
+            machine.savesAlways = persistent;
+        }
+
+        /** Returns whether the write takes place. */
+        private boolean write(String what) throws IOException {
+            if (isAlive && writesUntilCrash > 0 && --writesUntilCrash == 0) {
+                crash();
+            }
+            if (isAlive && failingWrites.test(what)) {
+                throw new IOException("injected error: " + what);
+            }
+            if (isAlive) {
+                writes.add(what);
+            }
+            return isAlive;
+        }
+
+        private PausableWorker worker(String name) {
+            return workers.computeIfAbsent(name, any -> new PausableWorker());
+        }
+
+        @Override
+        public Worker start(String name) {
+            return worker(name);
+        }
+
+        @Override
+        public LogStore openLog(Disk any, String directory, LogSettings settings) {
+            return new CrashingLog();
+        }
+
+        @Override
+        public SnapshotStore openSnapshots(Disk any, String directory) {
+            return snapshotStore();
+        }
+
+        private final class PausableWorker implements Worker {
+            private final Queue<Runnable> tasks = new ArrayDeque<>();
+            private boolean isPaused;
+
+            @Override
+            public void execute(Runnable task) {
+                tasks.add(task);
+                cluster.time.execute(this::runNext);
+            }
+
+            @Override
+            public Timer schedule(long delayNanos, Runnable task) {
+                return cluster.time.schedule(delayNanos, () -> execute(task));
+            }
+
+            private void runNext() {
+                if (isAlive && !isPaused && !tasks.isEmpty()) {
+                    current = this;
+                    tasks.remove().run();
+                    current = null;
+                }
+            }
+
+            void resume() {
+                isPaused = false;
+                tasks.forEach(task -> cluster.time.execute(this::runNext));
+            }
+
+            @Override
+            public boolean isCurrent() {
+                return current == this;
+            }
+
+            @Override
+            public void close() {
+                tasks.clear();
+            }
+        }
+
+        private final class Connection implements Transport {
+            @Override
+            public void start(Receiver receiver) {
+                cluster.connect(id).start(receiver);
+            }
+
+            @Override
+            public void send(long groupId, RaftMessage message) {
+                if (isAlive) {
+                    cluster.send(message);
+                }
+            }
+
+            @Override
+            public void addPeer(long memberId, String address) {}
+
+            @Override
+            public void removePeer(long memberId) {}
+
+            @Override
+            public void close() {}
+        }
+
+        private final class CrashingLog implements LogStore {
+            private final LogStore synced = syncedLog();
+            private final Recovered found = synced.recovered();
+            private final @Nullable Damage foundDamage = damage;
+            private final List<Write> unsynced = new ArrayList<>();
+
+            @Override
+            public Recovered recovered() {
+                return new Recovered(
+                        found.hardState(),
+                        found.beforeFirst(),
+                        found.last(),
+                        found.terms(),
+                        found.configurations(),
+                        found.tail(),
+                        found.acknowledgedIndex(),
+                        foundDamage);
+            }
+
+            @Override
+            public void append(Write write) {
+                unsynced.add(write);
+            }
+
+            @Override
+            public void sync() throws IOException {
+                if (write("sync")) {
+                    for (Write write : unsynced) {
+                        synced.append(write);
+                    }
+                    unsynced.clear();
+                }
+            }
+
+            @Override
+            public void compact(long firstIndex) throws IOException {
+                if (write("compact")) {
+                    synced.compact(firstIndex);
+                }
+            }
+
+            @Override
+            public void beginRepair() throws IOException {
+                write("begin repair");
+            }
+
+            @Override
+            public void endRepair() throws IOException {
+                if (write("end repair")) {
+                    damage = null;
+                }
+            }
+
+            @Override
+            public List<Entry> read(long from, long to, int maxBytes) throws IOException {
+                return synced.read(from, to, maxBytes);
+            }
+
+            @Override
+            public long firstIndex() {
+                return synced.firstIndex();
+            }
+
+            @Override
+            public long sizeBytes() {
+                return synced.sizeBytes();
+            }
+
+            @Override
+            public void close() {}
+        }
+
+        /** Files are replaced by a rename, so only renames and deletions are durable writes. */
+        private final class CrashingDisk implements Disk {
+            @Override
+            public void rename(String from, String to) throws IOException {
+                if (write("write " + nameOf(to))) {
+                    disk.rename(from, to);
+                }
+            }
+
+            @Override
+            public void delete(String path) throws IOException {
+                if (path.endsWith(".tmp") || write("delete " + nameOf(path))) {
+                    disk.delete(path);
+                }
+            }
+
+            private String nameOf(String path) {
+                return path.substring(path.lastIndexOf('/') + 1);
+            }
+
+            @Override
+            public DiskFile open(String path, boolean create) throws IOException {
+                return disk.open(path, create);
+            }
+
+            @Override
+            public boolean exists(String path) {
+                return disk.exists(path);
+            }
+
+            @Override
+            public List<String> list(String directory) {
+                return disk.list(directory);
+            }
+
+            @Override
+            public void createDirectories(String directory) {}
+
+            @Override
+            public void syncDirectory(String directory) {}
+
+            @Override
+            public long usableBytes() {
+                return disk.usableBytes();
+            }
+
+            @Override
+            public AutoCloseable lock(String path) {
+                return disk.lock(path);
+            }
+        }
+    }
+}

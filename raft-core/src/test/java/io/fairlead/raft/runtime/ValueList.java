@@ -1,0 +1,90 @@
+package io.fairlead.raft.runtime;
+
+import io.fairlead.raft.spi.Command;
+import io.fairlead.raft.spi.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** A state machine that lists the values of its commands, so that a lost, repeated or reordered command is visible. */
+final class ValueList implements StateMachine<Long> {
+    /** The state that a persistent state machine has on disk. */
+    record Saved(long index, List<Long> values) {
+        static final Saved NOTHING = new Saved(0, List.of());
+    }
+
+    final List<Long> values;
+    private long index;
+    private Saved saved;
+
+    /** Runs before each command. */
+    Runnable beforeApply = () -> {};
+
+    /** Whether every command is on disk as soon as it is applied. */
+    boolean savesAlways;
+
+    ValueList(Saved saved) {
+        this.saved = saved;
+        values = new ArrayList<>(saved.values());
+        index = saved.index();
+    }
+
+    /** Makes the current state survive a crash. */
+    void save() {
+        saved = new Saved(index, List.copyOf(values));
+    }
+
+    Saved saved() {
+        if (savesAlways && saved.index() != index) {
+            save();
+        }
+        return saved;
+    }
+
+    /** Returns the value of the command. */
+    @Override
+    public Long apply(Command command) {
+        beforeApply.run();
+        long value = command.payload().getLong();
+        values.add(value);
+        index = command.index();
+        return value;
+    }
+
+    @Override
+    public long durableIndex() {
+        return saved().index();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        List<Long> frozen = List.copyOf(values);
+        return out -> {
+            DataOutputStream data = new DataOutputStream(out);
+            data.writeInt(frozen.size());
+            for (long value : frozen) {
+                data.writeLong(value);
+            }
+            data.flush();
+        };
+    }
+
+    @Override
+    public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
+        DataInputStream data = new DataInputStream(snapshot);
+        values.clear();
+        for (int left = data.readInt(); left > 0; left--) {
+            values.add(data.readLong());
+        }
+        index = lastIncludedIndex;
+    }
+
+    /** The values {@code from} to {@code to}. */
+    static List<Long> range(long from, long to) {
+        return LongStream.rangeClosed(from, to).boxed().toList();
+    }
+}
