@@ -1,0 +1,241 @@
+package io.fairlead.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.MessageLite;
+import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.LeaseRevokeRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A lease lives as long as its holder was told, whatever earlier leaders have recorded about it. */
+class LeaseFailoverTest {
+    private static final long LEASE = 7;
+    private static final long TTL = 60;
+
+    private FakeCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        cluster = new FakeCluster(directory);
+        cluster.elect(1);
+        grant(LEASE, TTL);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void grant(long id, long seconds) {
+        write(
+                KvCommand.Kind.LEASE_GRANT,
+                LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build());
+    }
+
+    private void write(KvCommand.Kind kind, MessageLite request) {
+        KvResult result =
+                cluster.get(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)));
+        assertThat(result.isError()).isFalse();
+    }
+
+    private long renew(int member) {
+        return cluster.get(cluster.member(member).keeper.renew(LEASE));
+    }
+
+    /** What the next leader would give the lease, without the election timeout. */
+    private long recordedSeconds() {
+        return cluster.member(3).machine.store().lease(LEASE).orElseThrow().remainingSeconds();
+    }
+
+    private boolean exists() {
+        return cluster.member(3).machine.store().lease(LEASE).isPresent();
+    }
+
+    private void assertExpiresAfter(long seconds) {
+        cluster.pass(Duration.ofSeconds(seconds).minusMillis(100));
+        assertThat(exists()).as("exists after %d s", seconds).isTrue();
+        cluster.pass(Duration.ofSeconds(3));
+        assertThat(exists()).as("exists 3 s later").isFalse();
+    }
+
+    /** With half of the time left, the new leader has no reason to write a checkpoint of its own. */
+    @ParameterizedTest(name = "after a restart of all members: {0}")
+    @ValueSource(booleans = {false, true})
+    void renewal_clears_the_checkpoint_of_an_earlier_leader(boolean restart) {
+        cluster.pass(Duration.ofSeconds(31));
+        assertThat(recordedSeconds()).isEqualTo(30);
+        if (restart) {
+            cluster.members.forEach(FakeCluster.Member::restart);
+        }
+        cluster.elect(2);
+
+        assertThat(renew(2)).isEqualTo(TTL);
+
+        assertThat(recordedSeconds()).isEqualTo(TTL);
+        cluster.elect(3);
+        assertExpiresAfter(TTL);
+    }
+
+    @Test
+    void renewal_is_not_acknowledged_if_the_checkpoint_cannot_be_cleared() {
+        cluster.pass(Duration.ofSeconds(31));
+        cluster.get(cluster.member(1).keeper.timeToLive(LEASE)); // The leader now has a recent confirmation.
+        cluster.member(1).cutOff();
+
+        CompletionStage<Long> renewal = cluster.member(1).keeper.renew(LEASE);
+        cluster.pass(FakeCluster.REQUEST_TIMEOUT.multipliedBy(2));
+
+        assertThat(renewal).isCompletedExceptionally();
+        assertThat(recordedSeconds()).isEqualTo(30);
+    }
+
+    @Test
+    void renewal_is_not_acknowledged_by_a_leader_whose_term_ends_before_it_clears_the_checkpoint() {
+        cluster.pass(Duration.ofSeconds(31));
+        cluster.get(cluster.member(1).keeper.timeToLive(LEASE));
+        CompletionStage<Long> renewal = cluster.member(1).keeper.renew(LEASE);
+        cluster.pass(Duration.ZERO);
+
+        cluster.elect(2);
+
+        assertThat(cluster.get(renewal)).isEqualTo(TTL);
+        assertThat(recordedSeconds()).isEqualTo(TTL);
+    }
+
+    @Test
+    void only_the_first_renewal_after_a_checkpoint_writes_to_the_log() {
+        cluster.pass(Duration.ofSeconds(31));
+        renew(2);
+        int entries = cluster.log.size();
+
+        cluster.pass(Duration.ofSeconds(20));
+        renew(2);
+
+        assertThat(cluster.log).hasSize(entries);
+    }
+
+    @Test
+    void lease_is_checkpointed_again_after_its_checkpoint_was_cleared() {
+        cluster.pass(Duration.ofSeconds(58));
+        renew(2);
+
+        cluster.pass(Duration.ofSeconds(31));
+
+        assertThat(recordedSeconds()).isEqualTo(30);
+    }
+
+    @Test
+    void leader_that_stops_checkpoints_only_idle_leases_and_never_shortens_them() {
+        cluster.pass(Duration.ofMillis(25_500));
+        grant(8, TTL);
+
+        assertThat(cluster.get(cluster.member(2).keeper.prepareToLeave())).isFalse();
+        assertThat(recordedSeconds()).isEqualTo(TTL);
+        assertThat(cluster.get(cluster.member(1).keeper.prepareToLeave())).isTrue();
+
+        assertThat(recordedSeconds()).isEqualTo(35);
+        assertThat(cluster.member(3).machine.store().lease(8).orElseThrow().remainingSeconds())
+                .isEqualTo(TTL);
+        cluster.elect(2);
+        assertExpiresAfter(35);
+    }
+
+    @Test
+    void lease_that_is_granted_again_under_the_same_id_has_its_new_time_to_live() {
+        cluster.pass(Duration.ofSeconds(58));
+        write(
+                KvCommand.Kind.LEASE_REVOKE,
+                LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+
+        grant(LEASE, 20);
+
+        assertExpiresAfter(20);
+    }
+
+    @Test
+    void asking_for_the_time_to_live_does_not_renew_the_lease() {
+        cluster.pass(Duration.ofSeconds(20));
+
+        cluster.get(cluster.member(2).keeper.timeToLive(LEASE));
+
+        assertExpiresAfter(TTL - 20);
+    }
+
+    @Test
+    void member_that_leads_again_does_not_use_its_timers_from_the_earlier_term() {
+        cluster.elect(2);
+        cluster.pass(Duration.ofSeconds(25));
+        renew(3);
+
+        cluster.elect(1);
+
+        assertExpiresAfter(TTL);
+    }
+
+    @Test
+    void lease_expires_although_the_first_attempt_to_write_that_failed() {
+        cluster.pass(Duration.ofSeconds(TTL - 1));
+        cluster.member(1).cutOff();
+        cluster.pass(Duration.ofSeconds(3));
+        assertThat(exists()).isTrue();
+
+        cluster.member(1).heal();
+        cluster.pass(FakeCluster.REQUEST_TIMEOUT.multipliedBy(2));
+
+        assertThat(exists()).isFalse();
+    }
+
+    /** The time to live is long enough for checkpoints, which the store simulation does not reach. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3})
+    void acknowledged_renewals_are_kept_through_random_leader_changes(long seed) {
+        Random random = new Random(seed);
+        long[] promisedUntil = {0};
+        int[] acknowledged = {0};
+        int leader = 1;
+        for (int step = 0; step < 400; step++) {
+            int member = 1 + random.nextInt(3);
+            switch (random.nextInt(8)) {
+                case 0, 1 -> {
+                    long sent = cluster.time.nanoTime();
+                    var unused = cluster.member(member).keeper.renew(LEASE).thenAccept(seconds -> {
+                        promisedUntil[0] = Math.max(promisedUntil[0], sent + seconds * 1_000_000_000);
+                        acknowledged[0] += seconds > 0 ? 1 : 0;
+                    });
+                }
+                case 2, 3 -> {
+                    cluster.member(member).heal();
+                    cluster.elect(member);
+                    leader = member;
+                }
+                case 4 -> {
+                    var unused = cluster.member(leader).keeper.prepareToLeave();
+                }
+                case 5 -> cluster.member(member == 3 ? 1 : member).cutOff();
+                default -> cluster.members.forEach(FakeCluster.Member::heal);
+            }
+            // Either the next step interrupts what this one began, or the lease ages.
+            long millis = random.nextBoolean() ? random.nextInt(4) : random.nextInt(25_000);
+            cluster.pass(Duration.ofMillis(millis));
+            if (!exists()) {
+                assertThat(cluster.time.nanoTime()).as("step %d", step).isGreaterThanOrEqualTo(promisedUntil[0]);
+                cluster.members.forEach(FakeCluster.Member::heal);
+                grant(LEASE, TTL);
+            }
+        }
+
+        assertThat(acknowledged[0]).isGreaterThan(20);
+        cluster.members.forEach(FakeCluster.Member::heal);
+        cluster.pass(Duration.ofSeconds(TTL + 15));
+        assertThat(exists()).isFalse();
+    }
+}
