@@ -1,6 +1,9 @@
 package io.fairlead.chaos.cluster;
 
+import io.fairlead.chaos.invariant.ConfigurationMatchesLog;
 import io.fairlead.chaos.invariant.Invariants;
+import io.fairlead.chaos.invariant.LeaseIsPromised;
+import io.fairlead.chaos.invariant.ReadIdsAreUnique;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.sim.Scheduler;
 import io.fairlead.chaos.sim.SimNetwork;
@@ -100,7 +103,11 @@ public final class SimCluster<R> {
         }
         byId = List.copyOf(members.values());
         this.founders = voters;
-        checks.put(CLUSTER, new Invariants(members));
+        Invariants invariants = new Invariants(members);
+        invariants.add(new LeaseIsPromised(config.electionTimeout().toNanos()));
+        invariants.add(new ReadIdsAreUnique());
+        invariants.add(new ConfigurationMatchesLog(invariants.logs()));
+        checks.put(CLUSTER, invariants);
         network.onEverySend((message, group) -> {
             if (group == GROUP) {
                 member(message.from()).onSend(message);

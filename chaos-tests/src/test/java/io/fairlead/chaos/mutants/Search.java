@@ -10,8 +10,13 @@ import java.util.stream.LongStream;
  * Looks for a bug, seed by seed. A seed counts only if it finds nothing in the library as it is.
  */
 final class Search {
-    private static final Map<String, LongFunction<String>> HUNTS =
-            Map.of(SessionHunt.PROFILE, new SessionHunt(), DisasterHunt.PROFILE, new DisasterHunt());
+    private static final Map<String, LongFunction<String>> HUNTS = Map.of(
+            SessionHunt.PROFILE,
+            new SessionHunt(),
+            DisasterHunt.PROFILE,
+            new DisasterHunt(),
+            CompactionHunt.PROFILE,
+            new CompactionHunt());
 
     private final Bug bug;
     private final LongFunction<String> simulator;

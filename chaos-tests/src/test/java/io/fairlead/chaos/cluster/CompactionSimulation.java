@@ -1,0 +1,220 @@
+package io.fairlead.chaos.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.message.Member;
+import io.fairlead.raft.spi.Command;
+import io.fairlead.raft.spi.StateMachine;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+/**
+ * Crashes members while they compact their logs and install snapshots, directly after membership changes and after an
+ * isolated leader has appended more entries than its successor. Random fault plans rarely produce these sequences.
+ */
+public final class CompactionSimulation {
+    private static final long MILLIS = 1_000_000;
+    private static final int ROUNDS = 3;
+
+    /** The applier asks a persistent state machine for its durable index after this many entries. */
+    private static final int DURABLE_CHECK = 1024;
+
+    private final Randomness random;
+    private final boolean persistent;
+    private final SimCluster<Long> cluster;
+    private final Map<Long, Counter> counters = new HashMap<>();
+    private long crashesAtSnapshot;
+
+    private CompactionSimulation(long seed) {
+        random = Randomness.of(seed, "compaction");
+        persistent = random.chance(0.5);
+        RaftConfig config = RaftConfig.builder()
+                .electionTimeout(Duration.ofMillis(150))
+                .heartbeatInterval(Duration.ofMillis(30))
+                .segmentBytes(4096)
+                .snapshotEveryEntries(random.between(30, 200))
+                .retainedEntries(random.between(0, 20))
+                .retainedBytes(100)
+                .stopsWhenRemoved(false)
+                .build();
+        cluster = new SimCluster<>(seed, config, 3, 1, 0.0001, this::openCounter);
+        cluster.checks().onEverySnapshot((member, snapshot) -> {
+            if (member.id() == crashesAtSnapshot) {
+                crashesAtSnapshot = 0;
+                cluster.scheduler()
+                        .after(
+                                random.logUniform(1, MILLIS),
+                                member.id(),
+                                () -> cluster.member(member.id()).crash("it has a new snapshot"));
+            }
+        });
+    }
+
+    /** Runs a seed. Throws an {@link AssertionError} if an invariant is violated. */
+    public static void run(long seed) {
+        new CompactionSimulation(seed).run();
+    }
+
+    private void run() {
+        for (int round = 0; round < ROUNDS; round++) {
+            changeMembershipAndCompact(round % 2 == 0);
+            replaceLongLogBySnapshot();
+        }
+        awaitEqualMembers();
+    }
+
+    private void changeMembershipAndCompact(boolean withLearner) {
+        List<Member> voters =
+                LongStream.rangeClosed(1, 3).mapToObj(SimCluster::memberOf).toList();
+        List<Member> learners = withLearner ? List.of(SimCluster.memberOf(4)) : List.of();
+        var unused = groupOf(awaitLeader()).changeMembership(new Membership(voters, learners), -1);
+        pass(100 * MILLIS);
+
+        DiskFaults victim = cluster.member(random.between(1, 3)).diskFaults();
+        for (int written = 0; written < (persistent ? DURABLE_CHECK + 100 : 300); written += 100) {
+            victim.crashAtName = written == 0 ? 0 : random.unit() * 0.3;
+            write(awaitLeader(), 100);
+        }
+        victim.heal();
+    }
+
+    private void replaceLongLogBySnapshot() {
+        awaitEqualMembers();
+        SimMember<Long> old = awaitLeader();
+        setIsolated(old, true);
+        write(old, random.between(300, 700));
+        old.crash("its clients must not retry");
+        SimMember<Long> next = awaitLeader();
+        for (int batch = 0; batch < 4; batch++) {
+            write(next, random.between(50, 100));
+        }
+        var unused = groupOf(awaitLeader()).takeSnapshot();
+        pass(500 * MILLIS);
+
+        crashesAtSnapshot = old.id();
+        setIsolated(old, false);
+        pass(500 * MILLIS);
+    }
+
+    private void setIsolated(SimMember<Long> member, boolean isolated) {
+        for (long other : cluster.members().keySet()) {
+            cluster.network().link(member.id(), other).blocked = isolated;
+            cluster.network().link(other, member.id()).blocked = isolated;
+        }
+    }
+
+    private void write(SimMember<Long> member, int count) {
+        RaftGroup<Long> group = member.group();
+        for (int i = 0; group != null && i < count; i++) {
+            var unused = group.propose(ByteBuffer.allocate(Long.BYTES));
+        }
+        pass(30 * MILLIS);
+    }
+
+    private static RaftGroup<Long> groupOf(SimMember<Long> member) {
+        return requireNonNull(member.group());
+    }
+
+    private SimMember<Long> awaitLeader() {
+        await(
+                "L1 a leader is elected",
+                () -> cluster.leader()
+                        .map(SimMember::server)
+                        .filter(RaftServer::isReady)
+                        .isPresent());
+        return cluster.leader().orElseThrow();
+    }
+
+    private void awaitEqualMembers() {
+        await("L3 all members have the same", this::allAreEqual);
+    }
+
+    private boolean allAreEqual() {
+        SimMember<Long> leader = cluster.leader().orElse(null);
+        RaftServer leading = leader == null ? null : leader.server();
+        return leader != null
+                && leading != null
+                && leading.configuration().members().stream().allMatch(member -> {
+                    RaftServer server = cluster.member(member.id()).server();
+                    return server != null
+                            && server.appliedIndex() == leading.lastIndex()
+                            && countOf(member.id()) == countOf(leader.id());
+                });
+    }
+
+    private long countOf(long member) {
+        return requireNonNull(counters.get(member)).count;
+    }
+
+    private void await(String rule, BooleanSupplier condition) {
+        for (int steps = 0; !condition.getAsBoolean(); steps++) {
+            if (steps == 2_000) {
+                throw new AssertionError(rule + ": " + cluster.status());
+            }
+            pass(10 * MILLIS);
+        }
+    }
+
+    /** Restarts the members that have crashed, and lets time pass. */
+    private void pass(long nanos) {
+        for (long left = nanos; left > 0; left -= 10 * MILLIS) {
+            cluster.startAll();
+            if (!cluster.runUntil(cluster.scheduler().now() + 10 * MILLIS)) {
+                Throwable failure = cluster.failure().orElseThrow();
+                throw new AssertionError(failure.getMessage(), failure);
+            }
+        }
+    }
+
+    private Counter openCounter(long member) {
+        Counter counter = new Counter();
+        Counter before = counters.put(member, counter);
+        if (persistent && before != null) {
+            counter.count = before.count;
+            counter.index = before.index;
+        }
+        return counter;
+    }
+
+    /** Counts the commands. If it is persistent, each command is durable at once. */
+    private final class Counter implements StateMachine<Long> {
+        private long count;
+        private long index;
+
+        @Override
+        public Long apply(Command command) {
+            index = command.index();
+            return ++count;
+        }
+
+        @Override
+        public long durableIndex() {
+            return persistent ? index : 0;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            byte[] state = ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+            return out -> out.write(state);
+        }
+
+        @Override
+        public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
+            count = new DataInputStream(snapshot).readLong();
+            index = lastIncludedIndex;
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.fairlead.chaos.cluster;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** {@code -Dcompaction.seeds=N} runs more seeds. */
+class CompactionSimulationTest {
+    @Test
+    void all_invariants_hold_when_members_crash_during_compaction_and_snapshot_installation() {
+        LongStream.range(0, Long.getLong("compaction.seeds", 10)).forEach(CompactionSimulationTest::passes);
+    }
+
+    private static void passes(long seed) {
+        assertThatCode(() -> CompactionSimulation.run(seed)).as("seed %d", seed).doesNotThrowAnyException();
+    }
+}
