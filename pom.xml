@@ -296,6 +296,42 @@
 
   <profiles>
     <profile>
+      <!-- Mutation testing with PIT; the modules select the classes and the tests. See docs/testing/mutants.md. -->
+      <id>mutation</id>
+      <properties>
+        <mutation.threads>2</mutation.threads>
+        <mutation.timeout>8000</mutation.timeout> <!-- milliseconds that a test may take longer than usual -->
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-maven</artifactId>
+              <version>1.30.2</version>
+              <dependencies>
+                <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>1.2.3</version></dependency>
+              </dependencies>
+              <configuration>
+                <targetClasses>${mutate}</targetClasses>
+                <targetTests>${mutation.tests}</targetTests>
+                <!-- A slow test would run again for each mutation that no quick test detects. -->
+                <excludedTestClasses>${mutation.slowTests}</excludedTestClasses>
+                <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY,VOID_METHOD_CALLS,MATH,TRUE_RETURNS,FALSE_RETURNS,PRIMITIVE_RETURNS</mutators>
+                <avoidCallsTo>org.slf4j,io.fairlead.raft.core.Invariant</avoidCallsTo>
+                <threads>${mutation.threads}</threads>
+                <timeoutConstant>${mutation.timeout}</timeoutConstant>
+                <outputFormats>XML,HTML</outputFormats>
+                <timestampedReports>false</timestampedReports>
+                <!-- Writes the mutated classes, so that the simulator can run on them. -->
+                <features>+EXPORT</features>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- What belongs beside each jar in Maven Central. -->
       <id>release</id>
       <properties>

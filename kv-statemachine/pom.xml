@@ -51,4 +51,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>mutation</id>
+      <properties>
+        <mutate>io.fairlead.kv.watch.*,io.fairlead.kv.lease.*,io.fairlead.kv.mvcc.*</mutate>
+        <mutation.tests>io.fairlead.kv.*Test</mutation.tests>
+        <mutation.slowTests>*CrashTest,*LargeCommandsTest,*ArchitectureTest</mutation.slowTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -60,38 +60,22 @@
 
   <profiles>
     <profile>
-      <!-- Changes the protocol and the log a little, again and again, and asks whether a test notices: docs/testing/mutants.md. -->
       <id>mutation</id>
       <properties>
         <mutate>io.fairlead.raft.core.*,io.fairlead.raft.storage.*</mutate>
+        <mutation.tests>io.fairlead.raft.core.*,io.fairlead.raft.storage.*</mutation.tests>
+        <mutation.slowTests>*SimulationTest,*FollowerInALoopTest</mutation.slowTests>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <version>1.30.2</version>
-            <dependencies>
-              <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>1.2.3</version></dependency>
-            </dependencies>
-            <configuration>
-              <targetClasses>${mutate}</targetClasses>
-              <targetTests>io.fairlead.raft.core.*,io.fairlead.raft.storage.*</targetTests>
-              <!-- What takes seconds would be run for each change that nobody notices. -->
-              <excludedTestClasses>*SimulationTest,*FollowerInALoopTest</excludedTestClasses>
-              <!-- A condition that is gone, a boundary that is off by one, a call that is forgotten, an answer that is wrong. -->
-              <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY,VOID_METHOD_CALLS,MATH,TRUE_RETURNS,FALSE_RETURNS,PRIMITIVE_RETURNS</mutators>
-              <avoidCallsTo>org.slf4j,io.fairlead.raft.core.Invariant</avoidCallsTo>
-              <threads>2</threads>
-              <timeoutConstant>8000</timeoutConstant>
-              <outputFormats>XML,HTML</outputFormats>
-              <timestampedReports>false</timestampedReports>
-              <!-- The changed classes, for those who run seeds on them. -->
-              <features>+EXPORT</features>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+    </profile>
+    <profile>
+      <!-- With the profile "mutation": mutates the runtime instead of the consensus core and the log. -->
+      <id>mutation-runtime</id>
+      <properties>
+        <mutate>io.fairlead.raft.runtime.*</mutate>
+        <mutation.tests>io.fairlead.raft.runtime.*Test,io.fairlead.raft.RecoveryPlanTest</mutation.tests>
+        <!-- Tests with real threads, which notice most mutations only by a timeout. -->
+        <mutation.slowTests>*BusyApplierTest,*CounterOnFilesTest,*EmbeddingTest,*FlightEventsTest,*FoundersTest,*GroupLifeTest,*GroupTurnoverTest,*InlineSyncPolicyTest,*LeaderChangesTest,*LeaderRequestsTest,*ManyGroupsTest,*MeasurementsTest,*OneThreadTest,*RepairOnFilesTest,*ReplicatedCounterTest,*SessionsOnClusterTest,*SnapshotTransferTest,*SnapshotsBesideWritesTest,*ThreadWorkerTest,*TypedClientTest,*WhereAnswersRunTest</mutation.slowTests>
+      </properties>
     </profile>
   </profiles>
 </project>
