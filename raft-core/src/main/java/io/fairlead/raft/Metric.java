@@ -35,7 +35,10 @@ public enum Metric {
             Unit.NANOSECONDS,
             "How long the oldest unsynced log write has been waiting, or 0 if no write" + " is delayed."),
     /** {@link RaftStatus#failedSnapshots}. */
-    FAILED_SNAPSHOTS(Kind.GAUGE, Unit.NUMBER, "Attempts to write a snapshot that have failed since the last snapshot was taken or installed."),
+    FAILED_SNAPSHOTS(
+            Kind.GAUGE,
+            Unit.NUMBER,
+            "Attempts to write a snapshot that have failed since the last snapshot was taken or installed."),
 
     /** The number of elections in which this member was a candidate. */
     ELECTIONS(Kind.COUNTER, Unit.NUMBER, "Elections in which this member was a candidate."),

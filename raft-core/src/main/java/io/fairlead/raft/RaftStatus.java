@@ -45,8 +45,29 @@ public record RaftStatus(
      * @param configurationIndex the index of the current configuration
      * @param standing whether this member has lost data
      */
-    public RaftStatus(Role role, long term, long leader, long firstIndex, long lastIndex, long durableIndex, long commitIndex, long appliedIndex, long configurationIndex, Standing standing) {
-        this(role, term, leader, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, configurationIndex, standing, 0);
+    public RaftStatus(
+            Role role,
+            long term,
+            long leader,
+            long firstIndex,
+            long lastIndex,
+            long durableIndex,
+            long commitIndex,
+            long appliedIndex,
+            long configurationIndex,
+            Standing standing) {
+        this(
+                role,
+                term,
+                leader,
+                firstIndex,
+                lastIndex,
+                durableIndex,
+                commitIndex,
+                appliedIndex,
+                configurationIndex,
+                standing,
+                0);
     }
 
     /** The roles of a member. */

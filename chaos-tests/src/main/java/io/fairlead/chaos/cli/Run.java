@@ -1,13 +1,11 @@
 package io.fairlead.chaos.cli;
 
-import io.fairlead.chaos.real.Workload;
-import java.util.stream.Stream;
-import java.util.EnumSet;
 import io.fairlead.chaos.real.Experiment;
 import io.fairlead.chaos.real.Nemesis;
 import io.fairlead.chaos.real.Plan;
 import io.fairlead.chaos.real.Program;
 import io.fairlead.chaos.real.Report;
+import io.fairlead.chaos.real.Workload;
 import io.fairlead.chaos.real.nemesis.Nemeses;
 import io.fairlead.chaos.real.workload.Workloads;
 import io.fairlead.chaos.report.ExperimentPage;
@@ -18,12 +16,14 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -190,7 +190,9 @@ final class Run implements Callable<Integer> {
                 chosen);
         out.println(what);
         out.flush();
-        Program newest = target == Target.ETCD ? Program.etcd() : server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
+        Program newest = target == Target.ETCD
+                ? Program.etcd()
+                : server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
         Program first = from == null ? newest : Program.ofBuild(from);
         Plan plan = new Plan(nodes, first, newest, clients, rate, duration, chosen, secure);
         Report report = new Experiment(plan, running, byName).run();

@@ -206,13 +206,15 @@ public final class Cluster implements AutoCloseable {
             }
         }
         return up.stream()
-                .anyMatch(one -> up.stream().filter(other -> areConnected(one, other)).count() > members.size() / 2);
+                .anyMatch(one ->
+                        up.stream().filter(other -> areConnected(one, other)).count() > members.size() / 2);
     }
 
     private boolean areConnected(Member one, Member other) {
         return one == other
                 || network == null
-                || !(network.link(one, other).isCut() || network.link(other, one).isCut());
+                || !(network.link(one, other).isCut()
+                        || network.link(other, one).isCut());
     }
 
     /** As whom members are asked; empty if that is nobody. */

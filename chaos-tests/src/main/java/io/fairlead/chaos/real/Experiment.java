@@ -1,6 +1,5 @@
 package io.fairlead.chaos.real;
 
-import java.util.Locale;
 import io.fairlead.chaos.check.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -72,7 +72,13 @@ public final class Experiment {
             if (nemeses.isEmpty()) {
                 Verdict none = new Verdict.Unknown("none of these faults can be made here");
                 return new Report(
-                        newTimeline(), List.of(), skipped, 0, Map.of("there is an experiment", none), List.of(), directory);
+                        newTimeline(),
+                        List.of(),
+                        skipped,
+                        0,
+                        Map.of("there is an experiment", none),
+                        List.of(),
+                        directory);
             }
             workloads.values().forEach(workload -> workload.arrange(cluster));
             cluster.startAll();

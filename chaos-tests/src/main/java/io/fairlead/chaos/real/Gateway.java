@@ -1,6 +1,5 @@
 package io.fairlead.chaos.real;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Asks a member in JSON over HTTP. Any thread may use it. */
 public final class Gateway {
@@ -25,7 +25,8 @@ public final class Gateway {
 
     Gateway(String url, Optional<Tls> tls) {
         this.url = url;
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
         tls.ifPresent(trusted -> builder.sslContext(trusted.clientContext()));
         this.client = builder.build();
     }

@@ -15,7 +15,14 @@ import java.time.Duration;
  * @param isSecure whether TLS and authentication are enabled
  */
 public record Plan(
-        int members, Program program, Program upgrade, int clients, int rate, Duration duration, long seed, boolean isSecure) {
+        int members,
+        Program program,
+        Program upgrade,
+        int clients,
+        int rate,
+        Duration duration,
+        long seed,
+        boolean isSecure) {
     /** A plan without TLS and authentication. */
     public Plan(int members, Program program, Program upgrade, int clients, int rate, Duration duration, long seed) {
         this(members, program, upgrade, clients, rate, duration, seed, false);

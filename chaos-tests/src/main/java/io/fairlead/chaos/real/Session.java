@@ -1,13 +1,12 @@
 package io.fairlead.chaos.real;
 
-import java.io.UncheckedIOException;
-import javax.net.ssl.SSLException;
-import java.nio.charset.StandardCharsets;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.fairlead.chaos.check.Operation.Outcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLException;
 
 /** What one client of a workload has: a member, chance, a pace, and somebody who writes down what it sees. */
 public final class Session {
@@ -83,7 +83,8 @@ public final class Session {
         try {
             return tls == null
                     ? builder
-                    : builder.sslContext(context -> context.trustManager(tls.certificate().toFile()));
+                    : builder.sslContext(
+                            context -> context.trustManager(tls.certificate().toFile()));
         } catch (SSLException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,8 +1,8 @@
 package io.fairlead.chaos.real;
 
-import java.util.List;
 import io.fairlead.chaos.check.Verdict;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * What clients do while a cluster breaks, and whether what they saw can be right. One object serves one experiment;

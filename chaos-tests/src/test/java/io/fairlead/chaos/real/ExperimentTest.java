@@ -1,10 +1,9 @@
 package io.fairlead.chaos.real;
 
-import io.fairlead.chaos.check.Verdict;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.nemesis.Nemeses;
 import io.fairlead.chaos.real.workload.Workloads;
 import io.fairlead.chaos.report.ExperimentSummary;
@@ -19,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -51,7 +51,8 @@ class ExperimentTest {
     private static Set<Workloads> workloads() {
         String wanted = System.getProperty("workload", "");
         return Workloads.forFaults().stream()
-                .filter(workload -> wanted.isEmpty() ? !TOGETHER.contains(workload) : wanted.equals(workload.toString()))
+                .filter(workload ->
+                        wanted.isEmpty() ? !TOGETHER.contains(workload) : wanted.equals(workload.toString()))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Workloads.class)));
     }
 

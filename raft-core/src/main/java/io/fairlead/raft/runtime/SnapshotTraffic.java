@@ -1,6 +1,5 @@
 package io.fairlead.raft.runtime;
 
-import java.util.List;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.FetchSnapshotChunk;
@@ -9,6 +8,7 @@ import io.fairlead.raft.message.SnapshotChunk;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.spi.StateMachine;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

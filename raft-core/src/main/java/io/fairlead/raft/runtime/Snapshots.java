@@ -1,7 +1,5 @@
 package io.fairlead.raft.runtime;
 
-import java.io.OutputStream;
-import java.io.FilterOutputStream;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.core.SplitMix;
@@ -11,7 +9,9 @@ import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.raft.spi.Worker;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 class RequestsOnFollowerTest {
     @Test
     void membership_changes_and_transfers_on_a_follower_name_the_leader() {
-        RaftConfig config = TestCluster.quickConfig().electionTimeout(Duration.ofMillis(1500)).build();
+        RaftConfig config = TestCluster.quickConfig()
+                .electionTimeout(Duration.ofMillis(1500))
+                .build();
         try (TestCluster cluster = TestCluster.started(3, config)) {
             long leader = cluster.leader();
             RaftGroup<Long> follower = cluster.group(cluster.follower());

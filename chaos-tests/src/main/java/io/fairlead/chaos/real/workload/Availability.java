@@ -88,6 +88,7 @@ final class Availability implements Workload {
     public Verdict judge(Journal journal) {
         return longest.compareTo(MAX_GAP) <= 0
                 ? new Verdict.Linearizable(0)
-                : new Verdict.NotLinearizable("no write succeeded for " + longest.toMillis() + " ms until " + longestEnd);
+                : new Verdict.NotLinearizable(
+                        "no write succeeded for " + longest.toMillis() + " ms until " + longestEnd);
     }
 }

@@ -32,8 +32,8 @@ final class Churn implements Workload {
     private static final int ROUNDS_PER_ZOOKEEPER_SESSION = 100;
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
 
-    private final List<Lifetimes> protocols =
-            List.of(new NativeRegistrations(), new Registrations(), new NacosRegistrations(), new ConsulRegistrations());
+    private final List<Lifetimes> protocols = List.of(
+            new NativeRegistrations(), new Registrations(), new NacosRegistrations(), new ConsulRegistrations());
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
     private final Resources resources = new Resources();
@@ -67,8 +67,12 @@ final class Churn implements Workload {
                 for (int i = 0; i < ROUNDS_PER_ZOOKEEPER_SESSION && session.goesOn(); i++) {
                     deploy(session, deployed, round++);
                     live(session, protocols.get(i % protocols.size()));
-                    String name = "c" + session.number() + "-" + session.random().nextInt(DOCUMENTS_PER_CLIENT);
-                    call(session, "publish", () -> send(session, "PUT", "/config/v1/documents/" + name, value(session)));
+                    String name =
+                            "c" + session.number() + "-" + session.random().nextInt(DOCUMENTS_PER_CLIENT);
+                    call(
+                            session,
+                            "publish",
+                            () -> send(session, "PUT", "/config/v1/documents/" + name, value(session)));
                     call(session, "write znode", () -> write(zooKeeper, node, value(session)));
                 }
             } finally {
@@ -153,7 +157,8 @@ final class Churn implements Workload {
     @Override
     public Verdict judge(Journal journal) {
         return journal.failures() > 0
-                ? new Verdict.NotLinearizable(journal.failures() + " requests failed; the last: " + journal.lastFailure())
+                ? new Verdict.NotLinearizable(
+                        journal.failures() + " requests failed; the last: " + journal.lastFailure())
                 : resources.judge();
     }
 }

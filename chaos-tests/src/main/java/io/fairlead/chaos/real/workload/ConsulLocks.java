@@ -28,13 +28,15 @@ final class ConsulLocks implements Workload {
             Optional<String> id = session.call(
                     Map.of("f", "release", "key", lock),
                     () -> Http.send(session, "PUT", "/v1/session/create", "{\"TTL\":\"10s\",\"LockDelay\":\"1ms\"}")
-                            .thenApply(response -> Http.json(Http.body(response)).path("ID").asText()),
+                            .thenApply(response ->
+                                    Http.json(Http.body(response)).path("ID").asText()),
                     created -> Map.of());
             if (id.isPresent()) {
                 use(session, lock, id.get());
                 session.call(
                         Map.of("f", "release", "key", lock),
-                        () -> Http.send(session, "PUT", "/v1/session/destroy/" + id.get(), "").thenApply(Http::body),
+                        () -> Http.send(session, "PUT", "/v1/session/destroy/" + id.get(), "")
+                                .thenApply(Http::body),
                         destroyed -> Map.of());
             }
         }
@@ -44,7 +46,8 @@ final class ConsulLocks implements Workload {
         Optional<Long> fence = session.call(
                 Map.of("f", "acquire", "key", lock),
                 () -> transact(session, operation("lock", lock, id))
-                        .thenApply(result -> result.orElseThrow().path("LockIndex").asLong()),
+                        .thenApply(
+                                result -> result.orElseThrow().path("LockIndex").asLong()),
                 index -> Map.of("fence", index));
         boolean isHolder = fence.isPresent();
         for (int i = 0; i < WRITES && isHolder && session.goesOn(); i++) {
@@ -56,7 +59,10 @@ final class ConsulLocks implements Workload {
                             result -> Map.of(
                                     "done", result.isPresent(),
                                     "fence", fence.get(),
-                                    "revision", result.map(key -> key.path("ModifyIndex").asLong()).orElse(0L)))
+                                    "revision",
+                                            result.map(key -> key.path("ModifyIndex")
+                                                            .asLong())
+                                                    .orElse(0L)))
                     .flatMap(result -> result)
                     .isPresent();
         }

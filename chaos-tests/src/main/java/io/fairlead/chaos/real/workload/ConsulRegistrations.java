@@ -7,19 +7,22 @@ import java.util.concurrent.CompletableFuture;
 final class ConsulRegistrations extends Lifetimes {
     @Override
     CompletableFuture<?> begin(Session session, long id) {
-        String service = "{\"ID\":\"c" + id + "\",\"Name\":\"consul-app\",\"Address\":\"127.0.0.1\",\"Check\":{\"TTL\":\""
-                + TTL_SECONDS + "s\",\"DeregisterCriticalServiceAfter\":\"1m\"}}";
+        String service =
+                "{\"ID\":\"c" + id + "\",\"Name\":\"consul-app\",\"Address\":\"127.0.0.1\",\"Check\":{\"TTL\":\""
+                        + TTL_SECONDS + "s\",\"DeregisterCriticalServiceAfter\":\"1m\"}}";
         return Http.send(session, "PUT", "/v1/agent/service/register", service).thenApply(Http::body);
     }
 
     @Override
     CompletableFuture<Boolean> renew(Session session, long id) {
-        return Http.send(session, "PUT", "/v1/agent/check/pass/service:c" + id, "").thenApply(Http::isFound);
+        return Http.send(session, "PUT", "/v1/agent/check/pass/service:c" + id, "")
+                .thenApply(Http::isFound);
     }
 
     @Override
     CompletableFuture<?> end(Session session, long id) {
-        return Http.send(session, "PUT", "/v1/agent/service/deregister/c" + id, "").thenApply(Http::isFound);
+        return Http.send(session, "PUT", "/v1/agent/service/deregister/c" + id, "")
+                .thenApply(Http::isFound);
     }
 
     @Override

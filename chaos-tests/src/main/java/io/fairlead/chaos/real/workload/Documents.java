@@ -55,13 +55,14 @@ final class Documents implements Workload {
 
     private static CompletableFuture<HttpResponse<String>> done(
             String method, Session session, String name, String body, String... headers) {
-        return Http.send(session, method, "/config/v1/documents/" + name, body, headers).thenApply(answer -> {
-            int status = answer.statusCode();
-            if (status != 200 && status != 404 && status != CONFLICT) {
-                throw new IllegalStateException(answer + " " + answer.body());
-            }
-            return answer;
-        });
+        return Http.send(session, method, "/config/v1/documents/" + name, body, headers)
+                .thenApply(answer -> {
+                    int status = answer.statusCode();
+                    if (status != 200 && status != 404 && status != CONFLICT) {
+                        throw new IllegalStateException(answer + " " + answer.body());
+                    }
+                    return answer;
+                });
     }
 
     private static Optional<HttpResponse<String>> read(Session session, String name) throws Exception {

@@ -1,9 +1,9 @@
 package io.fairlead.chaos.real.workload;
 
-import io.fairlead.chaos.real.Gateway;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fairlead.chaos.real.Gateway;
 import io.fairlead.chaos.real.Member;
 import io.fairlead.chaos.real.Session;
 import java.io.IOException;
@@ -32,23 +32,26 @@ final class Http {
     static CompletableFuture<HttpResponse<String>> send(
             Session session, String method, String path, String body, String... headers) {
         Gateway gateway = session.home().gateway();
-        return request(session.home(), path).thenCompose(request -> {
-            request.header("Content-Type", "application/json").method(method, BodyPublishers.ofString(body));
-            if (headers.length > 0) {
-                request.headers(headers);
-            }
-            return gateway.client().sendAsync(request.build(), BodyHandlers.ofString());
-        }).thenCompose(answer -> {
-            gateway.checkToken(answer);
-            return answer.statusCode() < 500
-                    ? CompletableFuture.completedFuture(answer)
-                    : CompletableFuture.failedFuture(new IOException(answer + " " + answer.body()));
-        });
+        return request(session.home(), path)
+                .thenCompose(request -> {
+                    request.header("Content-Type", "application/json").method(method, BodyPublishers.ofString(body));
+                    if (headers.length > 0) {
+                        request.headers(headers);
+                    }
+                    return gateway.client().sendAsync(request.build(), BodyHandlers.ofString());
+                })
+                .thenCompose(answer -> {
+                    gateway.checkToken(answer);
+                    return answer.statusCode() < 500
+                            ? CompletableFuture.completedFuture(answer)
+                            : CompletableFuture.failedFuture(new IOException(answer + " " + answer.body()));
+                });
     }
 
     /** Starts a request with the credentials that its protocol expects. */
     private static CompletableFuture<HttpRequest.Builder> request(Member member, String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(member.clientUrl() + path)).timeout(TIMEOUT);
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(member.clientUrl() + path)).timeout(TIMEOUT);
         String user = member.gateway().user();
         try {
             if (user.isEmpty()) {
@@ -98,8 +101,11 @@ final class Http {
     /** Calls a method of etcd that has many answers, each of which is a line. */
     static void listen(Member member, String method, String body, Flow.Subscriber<String> lines) {
         var unused = request(member, "/v3/" + method)
-                .thenCompose(request -> member.gateway().client().sendAsync(
-                        request.POST(BodyPublishers.ofString(body)).build(), BodyHandlers.fromLineSubscriber(lines)))
+                .thenCompose(request -> member.gateway()
+                        .client()
+                        .sendAsync(
+                                request.POST(BodyPublishers.ofString(body)).build(),
+                                BodyHandlers.fromLineSubscriber(lines)))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
                         lines.onError(failure);

@@ -47,7 +47,8 @@ final class Learners implements Workload {
         added++;
         InetAddress address = InetAddress.getByName(ADDRESSES + added / 250 + "." + (1 + added % 250));
         try (ServerSocket silent = new ServerSocket(0, 1, address)) {
-            String url = (session.home().tls().isPresent() ? "https://" : "http://") + address.getHostAddress() + ":" + silent.getLocalPort();
+            String url = (session.home().tls().isPresent() ? "https://" : "http://") + address.getHostAddress() + ":"
+                    + silent.getLocalPort();
             write(session, url, "cluster/member/add", "{\"peerURLs\":[\"" + url + "\"],\"isLearner\":true}");
             Optional<Learner> there = read(session);
             if (there.isPresent() && there.get().url != null) {

@@ -10,23 +10,26 @@ final class NacosRegistrations extends Lifetimes {
 
     @Override
     CompletableFuture<?> begin(Session session, long id) {
-        return Http.send(session, "POST", "/nacos/v1/ns/instance" + query(id), "").thenApply(Http::body);
+        return Http.send(session, "POST", "/nacos/v1/ns/instance" + query(id), "")
+                .thenApply(Http::body);
     }
 
     @Override
     CompletableFuture<Boolean> renew(Session session, long id) {
-        return Http.send(session, "PUT", "/nacos/v1/ns/instance/beat" + query(id), "").thenApply(response -> {
-            int code = Http.json(Http.body(response)).path("code").asInt();
-            if (code != SUCCESS && code != NOT_FOUND) {
-                throw new IllegalStateException(response.body());
-            }
-            return code == SUCCESS;
-        });
+        return Http.send(session, "PUT", "/nacos/v1/ns/instance/beat" + query(id), "")
+                .thenApply(response -> {
+                    int code = Http.json(Http.body(response)).path("code").asInt();
+                    if (code != SUCCESS && code != NOT_FOUND) {
+                        throw new IllegalStateException(response.body());
+                    }
+                    return code == SUCCESS;
+                });
     }
 
     @Override
     CompletableFuture<?> end(Session session, long id) {
-        return Http.send(session, "DELETE", "/nacos/v1/ns/instance" + query(id), "").thenApply(Http::body);
+        return Http.send(session, "DELETE", "/nacos/v1/ns/instance" + query(id), "")
+                .thenApply(Http::body);
     }
 
     /** Nacos' own lookups may be slightly stale. */

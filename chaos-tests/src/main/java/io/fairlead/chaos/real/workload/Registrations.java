@@ -12,8 +12,7 @@ final class Registrations extends Lifetimes {
         String instance = "{\"instance\":{\"instanceId\":\"" + id + "\",\"hostName\":\"localhost\",\"app\":\"" + APP
                 + "\",\"ipAddr\":\"127.0.0.1\",\"status\":\"UP\",\"dataCenterInfo\":{\"name\":\"MyOwn\"},"
                 + "\"leaseInfo\":{\"durationInSecs\":" + TTL_SECONDS + "}}}";
-        return Http.send(session, "POST", "/eureka/apps/" + APP, instance)
-                .thenApply(Http::body);
+        return Http.send(session, "POST", "/eureka/apps/" + APP, instance).thenApply(Http::body);
     }
 
     @Override

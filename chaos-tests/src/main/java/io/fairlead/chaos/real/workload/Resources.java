@@ -42,7 +42,10 @@ final class Resources {
             HttpRequest request = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/metrics"))
                     .timeout(Duration.ofSeconds(30))
                     .build();
-            String page = member.gateway().client().send(request, HttpResponse.BodyHandlers.ofString()).body();
+            String page = member.gateway()
+                    .client()
+                    .send(request, HttpResponse.BodyHandlers.ofString())
+                    .body();
             double heap = metric(page, "jvm_memory_pool_collection_used_bytes");
             largest.merge("heap after garbage collection, MiB", heap / MIB, Math::max);
             largest.merge("resident memory, MiB", metric(page, "process_resident_memory_bytes") / MIB, Math::max);
@@ -69,7 +72,9 @@ final class Resources {
     /** Unlike {@link Files#walk}, this tolerates files that are deleted meanwhile. */
     private static long sizeOf(File file) {
         File[] children = file.listFiles();
-        return children == null ? file.length() : Stream.of(children).mapToLong(Resources::sizeOf).sum();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(Resources::sizeOf).sum();
     }
 
     private static double average(List<Double> values, int quarter) {
@@ -92,7 +97,8 @@ final class Resources {
             return new Verdict.Unknown("no request failed, but the run is too short to judge the use of resources");
         }
         List<String> growing = samples.entrySet().stream()
-                .filter(each -> average(each.getValue(), 3) > average(each.getValue(), 2) * (1 + TOLERANCE_PERCENT / 100.0))
+                .filter(each ->
+                        average(each.getValue(), 3) > average(each.getValue(), 2) * (1 + TOLERANCE_PERCENT / 100.0))
                 .map(Map.Entry::getKey)
                 .toList();
         return growing.isEmpty()

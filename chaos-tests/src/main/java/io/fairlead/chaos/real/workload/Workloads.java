@@ -1,9 +1,9 @@
 package io.fairlead.chaos.real.workload;
 
-import java.util.EnumSet;
-import java.util.Set;
 import io.fairlead.chaos.real.Workload;
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The workloads by their names. */

@@ -2,6 +2,7 @@ package io.fairlead.chaos.real.workload;
 
 import static io.fairlead.chaos.real.workload.ZooKeeperClients.TIMEOUT_MILLIS;
 import static io.fairlead.chaos.real.workload.ZooKeeperClients.complete;
+
 import io.fairlead.chaos.check.Verdict;
 import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.Condition;

@@ -29,7 +29,8 @@ final class ZooKeeperClients {
         session.home().tls().ifPresent(tls -> {
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
             config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
-            config.setProperty("zookeeper.ssl.trustStore.location", tls.certificate().toString());
+            config.setProperty(
+                    "zookeeper.ssl.trustStore.location", tls.certificate().toString());
             config.setProperty("zookeeper.ssl.trustStore.type", "PEM");
         });
         ZooKeeper client = new ZooKeeper(servers(session.cluster()), TIMEOUT_MILLIS, watcher, config);

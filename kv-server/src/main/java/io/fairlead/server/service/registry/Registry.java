@@ -110,7 +110,8 @@ public final class Registry {
      */
     public CompletionStage<@Nullable RegisteredInstance> register(
             Caller caller, InstanceKey key, Function<@Nullable Instance, @Nullable Instance> report) {
-        return writeAndAwait(snapshotForWrite(caller, key),
+        return writeAndAwait(
+                snapshotForWrite(caller, key),
                 () -> writer.put(
                         caller,
                         key,
@@ -127,7 +128,8 @@ public final class Registry {
     /** As above, on behalf of the instance's owner. */
     public CompletionStage<@Nullable RegisteredInstance> register(
             Caller owner, FencingToken fencingToken, Instance instance) {
-        return writeAndAwait(snapshotForWrite(owner, instance.key()),
+        return writeAndAwait(
+                snapshotForWrite(owner, instance.key()),
                 () -> writer.put(
                         owner,
                         instance.key(),
@@ -222,7 +224,8 @@ public final class Registry {
     /** Takes a heartbeat that also changes the instance. Returns whether the instance is known. */
     public CompletionStage<Boolean> renew(
             Caller caller, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(snapshotOfInstance(caller, key),
+        return writeAndAwait(
+                        snapshotOfInstance(caller, key),
                         () -> writer.put(
                                 caller,
                                 key,
@@ -325,13 +328,16 @@ public final class Registry {
      */
     public CompletionStage<@Nullable RegisteredInstance> change(
             Caller caller, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(snapshotForWrite(caller, key), () -> writer.put(caller, key, Kind.CHANGE, null, updateFunction(caller, reason, change)));
+        return writeAndAwait(
+                snapshotForWrite(caller, key),
+                () -> writer.put(caller, key, Kind.CHANGE, null, updateFunction(caller, reason, change)));
     }
 
     /** Changes an instance on the leader's own decision. Returns null if the token is stale. */
     public CompletionStage<@Nullable RegisteredInstance> change(
             FencingToken fencingToken, InstanceKey key, String reason, UnaryOperator<Instance> change) {
-        return writeAndAwait(snapshotForWrite(Caller.SERVER, key),
+        return writeAndAwait(
+                snapshotForWrite(Caller.SERVER, key),
                 () -> writer.put(
                         Caller.SERVER, key, Kind.CHANGE, fencingToken, updateFunction(Caller.SERVER, reason, change)));
     }
@@ -420,7 +426,8 @@ public final class Registry {
             boolean retainsOverrides,
             String reason,
             Predicate<Instance> condition) {
-        return writeAndAwait(snapshotOfInstance(caller, key),
+        return writeAndAwait(
+                        snapshotOfInstance(caller, key),
                         () -> writer.remove(
                                 caller,
                                 key,
@@ -442,8 +449,7 @@ public final class Registry {
     /** Makes a write, and completes when {@link #snapshot} has it. */
     private CompletionStage<@Nullable RegisteredInstance> writeAndAwait(
             CompletionStage<?> allowed, Supplier<CompletionStage<InstanceWriter.UpdateResult>> write) {
-        return allowed
-                .thenCompose(any -> write.get())
+        return allowed.thenCompose(any -> write.get())
                 .thenCompose(outcome -> awaitRevision(outcome.revision()).thenApply(any -> outcome.instance()));
     }
 

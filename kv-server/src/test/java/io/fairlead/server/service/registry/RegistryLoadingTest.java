@@ -104,7 +104,8 @@ class RegistryLoadingTest {
         join(replica.read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> true));
 
         released.complete(null);
-        AdapterSupport.eventually(() -> assertThat(cache.latest().instances().count()).isEqualTo(before + 50));
+        AdapterSupport.eventually(
+                () -> assertThat(cache.latest().instances().count()).isEqualTo(before + 50));
         AdapterSupport.register(other, "backlog", "later", "'host':'192.0.2.1','ttlSeconds':600");
 
         AdapterSupport.eventually(() -> assertThat(replayed)
