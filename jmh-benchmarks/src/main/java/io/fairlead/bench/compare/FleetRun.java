@@ -130,9 +130,16 @@ final class FleetRun {
         awaitRegistry("restart after SIGKILL", follower);
     }
 
+    /** A member serves single instances while it loads the registry, and lists only afterwards. */
     private void awaitRegistry(String name, Member started) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         started.awaitSuccess(fleet.get(instances - 1));
+        reportStart(name + ", first lookup", started, startNanos);
+        started.awaitSuccess(new BlockingHttp.Request("GET", "/registry/v1/services?q=none", ""));
+        reportStart(name + ", registry loaded", started, startNanos);
+    }
+
+    private void reportStart(String name, Member started, long startNanos) throws IOException {
         ProcessUsage usage = ProcessUsage.of(started.pid());
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("seconds", RequestBurst.rounded((System.nanoTime() - startNanos) / 1e9));
