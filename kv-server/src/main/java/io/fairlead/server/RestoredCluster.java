@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 
 /** Creates the data directories of a new cluster from a backup. Its members may differ from the original ones. */
 public final class RestoredCluster {
@@ -70,8 +69,8 @@ public final class RestoredCluster {
             Path directory,
             LongConsumer progress)
             throws IOException {
-        ServerConfig config = config(initialCluster, token);
-        List<Path> dataDirectories = config.members().stream()
+        List<ClusterMember> all = parseMembers(initialCluster, token);
+        List<Path> dataDirectories = all.stream()
                 .map(member -> directory.resolve(member.name()))
                 .toList();
         for (Path data : dataDirectories) {
@@ -79,7 +78,7 @@ public final class RestoredCluster {
                 throw new IOException(data + " already exists: remove it or choose another directory");
             }
         }
-        build(backup, terms, directory, config, RANDOM.nextLong(), config.members(), directory::resolve, progress);
+        build(backup, terms, directory, all, RANDOM.nextLong(), all, directory::resolve, progress);
         return dataDirectories;
     }
 
@@ -102,8 +101,8 @@ public final class RestoredCluster {
             Path data,
             LongConsumer progress)
             throws IOException {
-        ServerConfig config = config(initialCluster, token);
-        List<ClusterMember> own = config.members().stream()
+        List<ClusterMember> all = parseMembers(initialCluster, token);
+        List<ClusterMember> own = all.stream()
                 .filter(member -> member.name().equals(name))
                 .toList();
         if (own.isEmpty()) {
@@ -113,11 +112,11 @@ public final class RestoredCluster {
         if (Files.exists(data)) {
             throw new IOException(data + " already exists: remove it or choose another directory");
         }
-        long clusterId = config.members().size() == 1
+        long clusterId = all.size() == 1
                 ? RANDOM.nextLong()
                 : deriveClusterId(backup, terms + "\n" + initialCluster + "\n" + token);
         Path directory = Objects.requireNonNull(data.toAbsolutePath().getParent());
-        build(backup, terms, directory, config, clusterId, own, member -> data, progress);
+        build(backup, terms, directory, all, clusterId, own, member -> data, progress);
     }
 
     /** Derives a cluster id that is the same for the same backup and arguments. */
@@ -149,7 +148,7 @@ public final class RestoredCluster {
             Path backup,
             KvRestore.Terms terms,
             Path directory,
-            ServerConfig config,
+            List<ClusterMember> all,
             long clusterId,
             List<ClusterMember> members,
             Function<String, Path> targetOf,
@@ -161,7 +160,7 @@ public final class RestoredCluster {
             KvStateMachine store = KvStateMachine.open(
                     restored, KvOptions.forHeap(Runtime.getRuntime().maxMemory()));
             try (StateMachine.Snapshot snapshot = store.snapshot()) {
-                seedMembers(config, clusterId, members, snapshot, temp.path());
+                seedMembers(all, clusterId, members, snapshot, temp.path());
             } finally {
                 store.close();
             }
@@ -171,27 +170,23 @@ public final class RestoredCluster {
         }
     }
 
-    private static ServerConfig config(String initialCluster, String token) {
-        String name =
-                Stream.of(initialCluster.split("=", 2)).findFirst().orElse("").strip();
-        String[] options = initialCluster.isEmpty()
-                ? new String[] {"--initial-cluster-token", token}
-                : new String[] {"--name", name, "--initial-cluster", initialCluster, "--initial-cluster-token", token};
-        return ServerConfigParser.read(SettingSources.read(Program.KV_SERVER, options, Map.of(), new ArrayList<>())
+    private static List<ClusterMember> parseMembers(String initialCluster, String token) {
+        String[] options = {"--initial-cluster", initialCluster, "--initial-cluster-token", token};
+        return ServerConfigParser.readMembers(SettingSources.read(Program.KV_SERVER, options, Map.of(), new ArrayList<>())
                 .orElseThrow());
     }
 
     private static void seedMembers(
-            ServerConfig config,
+            List<ClusterMember> all,
             long clusterId,
             List<ClusterMember> members,
             StateMachine.Snapshot snapshot,
             Path directory)
             throws IOException {
-        List<Member> voters = config.members().stream()
+        List<Member> voters = all.stream()
                 .map(member -> Member.of(member.id(), member.address()))
                 .toList();
-        ClusterSeed seed = new ClusterSeed(clusterId, config.clusterId(), voters, DataDirectory.KV_GROUP);
+        ClusterSeed seed = new ClusterSeed(clusterId, ClusterMember.clusterId(all), voters, DataDirectory.KV_GROUP);
         for (ClusterMember member : members) {
             Path data = directory.resolve("member-" + member.name());
             DataDirectory.prepare(data);

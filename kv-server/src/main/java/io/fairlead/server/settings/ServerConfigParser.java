@@ -60,6 +60,20 @@ public final class ServerConfigParser {
         return new ServerConfigParser(values).read();
     }
 
+    /**
+     * Reads only the members of a new cluster. Without {@code --initial-cluster}, this member is the only one.
+     *
+     * @throws io.fairlead.server.StartException if the list is invalid
+     */
+    public static List<ClusterMember> readMembers(SettingValues values) {
+        ServerConfigParser parser = new ServerConfigParser(values);
+        List<ClusterMember> members = parser.members(values.text(INITIAL_CLUSTER), values.text(INITIAL_CLUSTER_TOKEN));
+        if (!parser.problems.isEmpty()) {
+            throw new StartException(String.join("; ", parser.problems));
+        }
+        return members.isEmpty() ? parser.read().members() : members;
+    }
+
     private ServerConfig read() {
         String name = values.text(NAME);
         String token = values.text(INITIAL_CLUSTER_TOKEN);
@@ -239,6 +253,9 @@ public final class ServerConfigParser {
                 .toList();
         if (all.stream().distinct().count() != all.size()) {
             problems.add("--initial-cluster gives the same peer URL to several members: give each member its own URL");
+        }
+        if (all.stream().map(url -> HostPort.parse(url).isSecure()).distinct().count() > 1) {
+            problems.add("--initial-cluster has URLs with and without TLS: use https:// for all peer URLs or for none");
         }
         return members;
     }
