@@ -34,6 +34,7 @@
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><optional>true</optional></dependency>
     <!-- The classes that jetcd is made of have annotations that javac wants to look up. -->
+    <dependency><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.agent</artifactId><classifier>runtime</classifier><optional>true</optional></dependency>
     <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.core</artifactId><optional>true</optional></dependency>

@@ -35,7 +35,8 @@ public record Tls(Path certificate, Path key) {
                 "--peer-client-cert-auth");
     }
 
-    SSLContext clientContext() {
+    /** A context for clients that trusts this certificate. */
+    public SSLContext clientContext() {
         try (InputStream in = Files.newInputStream(certificate)) {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);

@@ -44,6 +44,8 @@ class ExperimentTest {
     private static final Set<Workloads> TOGETHER = EnumSet.of(
             Workloads.NATIVE_REGISTRATION,
             Workloads.NACOS_REGISTRATION,
+            Workloads.NACOS_CLIENT_REGISTRATION,
+            Workloads.ZOOKEEPER_REGISTRATION,
             Workloads.CONSUL_REGISTRATION,
             Workloads.CONSUL_LOCK,
             Workloads.AVAILABILITY);

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
@@ -63,7 +62,7 @@ final class Churn implements Workload {
             ZooKeeper zooKeeper = ZooKeeperClients.connect(session, event -> {});
             try {
                 String node = "/churn" + ids.incrementAndGet();
-                call(session, "create znode", () -> create(zooKeeper, node));
+                call(session, "create znode", () -> ZooKeeperClients.create(zooKeeper, node, new byte[0], CreateMode.EPHEMERAL));
                 for (int i = 0; i < ROUNDS_PER_ZOOKEEPER_SESSION && session.goesOn(); i++) {
                     deploy(session, deployed, round++);
                     live(session, protocols.get(i % protocols.size()));
@@ -115,18 +114,6 @@ final class Churn implements Workload {
         return Http.send(session, method, path, body).thenApply(Http::body).thenApply(any -> true);
     }
 
-    private static CompletableFuture<Boolean> create(ZooKeeper zooKeeper, String node) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        zooKeeper.create(
-                node,
-                new byte[0],
-                Ids.OPEN_ACL_UNSAFE,
-                CreateMode.EPHEMERAL,
-                (code, path, context, name) -> ZooKeeperClients.complete(done, code, true),
-                null);
-        return done;
-    }
-
     private static CompletableFuture<Boolean> write(ZooKeeper zooKeeper, String node, String value) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         zooKeeper.setData(
@@ -138,7 +125,7 @@ final class Churn implements Workload {
         return done;
     }
 
-    /** Random text, because the store compresses values. */
+    /** Random text, so that its size does not depend on compression. */
     private String value(Session session) {
         byte[] bytes = new byte[VALUE_BYTES];
         session.random().nextBytes(bytes);

@@ -38,6 +38,10 @@ public enum Workloads {
     NATIVE_REGISTRATION(NativeRegistrations::new),
     /** Instances that use Nacos' HTTP API. */
     NACOS_REGISTRATION(NacosRegistrations::new),
+    /** Instances of Nacos' Java client. */
+    NACOS_CLIENT_REGISTRATION(NacosClientRegistrations::new),
+    /** Instances that are znodes, as with Curator. */
+    ZOOKEEPER_REGISTRATION(ZooKeeperRegistrations::new),
     /** Instances that use Consul's agent API. */
     CONSUL_REGISTRATION(ConsulRegistrations::new),
     /** Consul's locks and what they protect. */

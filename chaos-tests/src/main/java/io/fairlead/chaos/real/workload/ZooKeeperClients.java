@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.ClientCnxnSocketNetty;
+import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 
@@ -39,6 +41,13 @@ final class ZooKeeperClients {
             client.addAuthInfo("digest", (user + ":" + user).getBytes(StandardCharsets.UTF_8));
         }
         return client;
+    }
+
+    /** Creates a node that everyone may use, unless it exists. */
+    static CompletableFuture<Boolean> create(ZooKeeper client, String node, byte[] data, CreateMode mode) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        client.create(node, data, Ids.OPEN_ACL_UNSAFE, mode, (code, path, context, name) -> complete(done, code, true), null);
+        return done;
     }
 
     /** Completes a future with the result code of a request. A node that exists already is not an error. */

@@ -1,0 +1,138 @@
+package io.fairlead.chaos.real.workload;
+
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.real.Condition;
+import io.fairlead.chaos.real.Journal;
+import io.fairlead.chaos.real.Session;
+import io.fairlead.chaos.real.Workload;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Instances that stay registered as long as their client is connected. Such clients reconnect and register again by
+ * themselves, so the registry may differ from what a client wants for a while, but must then agree with it.
+ */
+abstract class ConnectedRegistrations implements Workload {
+    /** Longer than a fault, a reconnect and the expiry of a session together. */
+    private static final Duration MAX_DELAY = Duration.ofSeconds(90);
+
+    private static final int INSTANCES_PER_CONNECTION = 5;
+    private static final int LOOKUPS_PER_INSTANCE = 30;
+
+    private final String service;
+    private final AtomicLong ids = new AtomicLong();
+    private final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
+
+    /** A client that has at most one instance at a time. It runs its requests in order, and they may be repeated. */
+    interface Connection {
+        CompletableFuture<Boolean> register(String host);
+
+        CompletableFuture<Boolean> deregister(String host);
+
+        /** Whether the server has ended the session, which removes its instance. */
+        boolean isExpired();
+
+        void close() throws Exception;
+    }
+
+    ConnectedRegistrations(String service) {
+        this.service = service;
+    }
+
+    abstract Connection connect(Session session) throws Exception;
+
+    @Override
+    public void work(Session session) throws Exception {
+        while (session.goesOn()) {
+            Connection connection = connect(session);
+            String host = newHost();
+            try {
+                for (int i = 1; i < INSTANCES_PER_CONNECTION && hold(session, connection, host); i++) {
+                    String held = host;
+                    if (!repeat(session, connection, "deregister", () -> connection.deregister(held))) {
+                        break;
+                    }
+                    await(session, connection, host, false);
+                    host = newHost();
+                }
+                var unused = hold(session, connection, host);
+            } finally {
+                connection.close();
+            }
+            await(session, connection, host, false);
+        }
+    }
+
+    /** Nothing connects to an ephemeral instance. */
+    private String newHost() {
+        return "i" + ids.incrementAndGet() + ".invalid";
+    }
+
+    /** Registers an instance and looks it up for a while. Returns false if the session or the experiment has ended. */
+    private boolean hold(Session session, Connection connection, String host) throws IOException, InterruptedException {
+        if (!repeat(session, connection, "register", () -> connection.register(host))) {
+            return false;
+        }
+        for (int i = 0; i < LOOKUPS_PER_INSTANCE; i++) {
+            await(session, connection, host, true);
+        }
+        return true;
+    }
+
+    private static boolean repeat(
+            Session session, Connection connection, String name, Supplier<CompletableFuture<Boolean>> request)
+            throws IOException, InterruptedException {
+        while (!connection.isExpired() && session.goesOn()) {
+            if (session.call(Map.of("f", name), request, done -> Map.of()).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void await(Session session, Connection connection, String host, boolean isWanted)
+            throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        while (session.goesOn() && !(isWanted && connection.isExpired())) {
+            boolean isLate = System.nanoTime() - startNanos > MAX_DELAY.toNanos();
+            Optional<Boolean> isListed = lookUp(session).map(instances -> instances.contains('"' + host + '"'));
+            if (isListed.isPresent() && isListed.get() == isWanted) {
+                return;
+            } else if (isListed.isPresent() && isLate) {
+                anomalies.add(host + (isWanted ? " is missing although its client is connected" : " was not removed"));
+                return;
+            }
+        }
+    }
+
+    private Optional<String> lookUp(Session session) throws IOException, InterruptedException {
+        return session.call(
+                Map.of("f", "lookup"),
+                () -> Http.send(session, "GET", "/registry/v1/services/" + service + "?consistent", "")
+                        .thenApply(response -> Http.isFound(response) ? response.body() : ""),
+                any -> Map.of());
+    }
+
+    @Override
+    public void finish(Session session) throws Exception {
+        Condition isEmpty =
+                () -> lookUp(session).filter(body -> !body.contains(".invalid")).isPresent();
+        if (!isEmpty.holdsWithin(MAX_DELAY)) {
+            anomalies.add("an instance remains after all clients have closed");
+        }
+    }
+
+    @Override
+    public Verdict judge(Journal journal) {
+        return anomalies.isEmpty()
+                ? new Verdict.Linearizable(ids.intValue())
+                : new Verdict.NotLinearizable(String.join("; ", anomalies));
+    }
+}

@@ -1,0 +1,100 @@
+package io.fairlead.chaos.real.workload;
+
+import com.alibaba.nacos.api.NacosFactory;
+import com.alibaba.nacos.api.PropertyKeyConst;
+import com.alibaba.nacos.api.exception.NacosException;
+import com.alibaba.nacos.api.naming.NamingService;
+import io.fairlead.chaos.real.Member;
+import io.fairlead.chaos.real.Session;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import javax.net.ssl.HttpsURLConnection;
+
+/** Ephemeral instances of Nacos' Java client, which belong to its gRPC connection. */
+final class NacosClientRegistrations extends ConnectedRegistrations {
+    private static final String SERVICE = "nacos-client";
+
+    NacosClientRegistrations() {
+        super(SERVICE);
+    }
+
+    /** The client takes these settings only from the JVM. */
+    @Override
+    public void prepare(Session session) {
+        System.setProperty("nacos.server.grpc.port.offset", "0");
+        System.setProperty(
+                "JM.SNAPSHOT.PATH",
+                session.home().log().resolveSibling("nacos-client").toString());
+        session.home()
+                .tls()
+                .ifPresent(tls -> HttpsURLConnection.setDefaultSSLSocketFactory(
+                        tls.clientContext().getSocketFactory()));
+    }
+
+    @Override
+    Connection connect(Session session) throws NacosException {
+        Properties properties = new Properties();
+        properties.setProperty(
+                PropertyKeyConst.SERVER_ADDR,
+                session.cluster().members().stream().map(Member::clientUrl).collect(Collectors.joining(",")));
+        String user = session.cluster().user();
+        if (!user.isEmpty()) {
+            properties.setProperty(PropertyKeyConst.USERNAME, user);
+            properties.setProperty(PropertyKeyConst.PASSWORD, user);
+        }
+        session.home().tls().ifPresent(tls -> {
+            properties.setProperty("nacos.remote.client.rpc.tls.enable", "true");
+            properties.setProperty("nacos.remote.client.rpc.tls.provider", "JDK");
+            properties.setProperty("nacos.remote.client.rpc.tls.trustCollectionChainPath", "file:" + tls.certificate());
+        });
+        return new Client(NacosFactory.createNamingService(properties), Executors.newSingleThreadExecutor());
+    }
+
+    private record Client(NamingService naming, ExecutorService thread) implements Connection {
+        @Override
+        public CompletableFuture<Boolean> register(String host) {
+            return run(() -> {
+                naming.registerInstance(SERVICE, host, 1);
+                return true;
+            });
+        }
+
+        @Override
+        public CompletableFuture<Boolean> deregister(String host) {
+            return run(() -> {
+                naming.deregisterInstance(SERVICE, host, 1);
+                return true;
+            });
+        }
+
+        /** A request that was cancelled before its turn is not sent. */
+        private CompletableFuture<Boolean> run(Callable<Boolean> request) {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return request.call();
+                        } catch (Exception e) {
+                            throw new IllegalStateException(e);
+                        }
+                    },
+                    thread);
+        }
+
+        @Override
+        public boolean isExpired() {
+            return false;
+        }
+
+        @Override
+        public void close() throws NacosException, InterruptedException {
+            thread.shutdownNow();
+            var unused = thread.awaitTermination(1, TimeUnit.MINUTES);
+            naming.shutDown();
+        }
+    }
+}
