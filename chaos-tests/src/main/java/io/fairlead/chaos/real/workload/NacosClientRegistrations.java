@@ -12,12 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 
 /** Ephemeral instances of Nacos' Java client, which belong to its gRPC connection. */
 final class NacosClientRegistrations extends ConnectedRegistrations {
     private static final String SERVICE = "nacos-client";
+
+    /** Logs every closed stream. A logger keeps its level only while it is referenced. */
+    private static final Logger GRPC_LOG = Logger.getLogger("com.alibaba.nacos.shaded.io.grpc");
 
     NacosClientRegistrations() {
         super(SERVICE);
@@ -26,6 +31,7 @@ final class NacosClientRegistrations extends ConnectedRegistrations {
     /** The client takes these settings only from the JVM. */
     @Override
     public void prepare(Session session) {
+        GRPC_LOG.setLevel(Level.WARNING);
         System.setProperty("nacos.server.grpc.port.offset", "0");
         System.setProperty(
                 "JM.SNAPSHOT.PATH",
