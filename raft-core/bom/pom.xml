@@ -49,6 +49,13 @@
       <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>linux-aarch_64</classifier></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>linux-x86_64-musl</classifier></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>linux-aarch_64-musl</classifier></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>osx-x86_64</classifier></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>osx-aarch_64</classifier></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>windows-x86_64</classifier></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-spring-cloud-starter</artifactId><version>${project.version}</version></dependency>

@@ -235,10 +235,12 @@ public final class RaftNode implements AutoCloseable {
     /**
      * Closes all groups, and then the transport, the threads and the data directory.
      *
-     * <p><b>Threads:</b> do not call this from a callback or listener, because it waits for the threads that run them.
+     * @throws IllegalStateException if it is called from a callback or listener while a group is running, because it
+     *     would wait for the thread that runs them
      */
     @Override
     public void close() {
+        host.checkMayAwaitStop();
         host.beginClose(config.shutdownPatience()).join();
         transport.close();
         host.closeWorkers();

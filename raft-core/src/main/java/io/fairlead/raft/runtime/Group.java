@@ -17,6 +17,7 @@ import io.fairlead.raft.message.FollowerStatus;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.spi.GuardedFuture;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -55,7 +56,9 @@ public final class Group<R> implements RaftGroup<R> {
     private final boolean readableByAll;
     private final Runnable onEnding;
     private final Runnable onClosed;
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final ThreadGuard needsLoop;
+    private final ThreadGuard needsApplier;
+    private final CompletableFuture<Void> stopped;
     private volatile boolean closing;
 
     /**
@@ -68,6 +71,10 @@ public final class Group<R> implements RaftGroup<R> {
         this.readableByAll = parts.stateMachine().readableByAll();
         this.onEnding = onEnding;
         this.onClosed = onClosed;
+        GroupWorkers workers = parts.workers();
+        this.needsLoop = new ThreadGuard(parts.groupId(), List.of(workers.loop()));
+        this.needsApplier = new ThreadGuard(parts.groupId(), List.of(workers.loop(), workers.applier()));
+        this.stopped = new GuardedFuture<>(needsApplier);
         this.published = new PublishedState(
                 recovery.appliedConfiguration().configuration(),
                 recovery.applied().index(),
@@ -145,7 +152,7 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<R> propose(ByteBuffer command) {
-        ProposalFuture<R> future = new ProposalFuture<>();
+        ProposalFuture<R> future = new ProposalFuture<>(needsApplier);
         if (command.remaining() > host.config().maxEntryBytes()) {
             future.onFailed(tooLarge(command.remaining()));
         } else {
@@ -155,7 +162,11 @@ public final class Group<R> implements RaftGroup<R> {
     }
 
     /** A future that is its own callback. */
-    private static final class ProposalFuture<R> extends CompletableFuture<R> implements ProposalCallback<R> {
+    private static final class ProposalFuture<R> extends GuardedFuture<R> implements ProposalCallback<R> {
+        ProposalFuture(Runnable guard) {
+            super(guard);
+        }
+
         @Override
         public void onApplied(long index, R result) {
             complete(result);
@@ -243,7 +254,7 @@ public final class Group<R> implements RaftGroup<R> {
             pendingReads.decrementAndGet();
             return CompletableFuture.failedFuture(overloaded(maxPendingReads + " reads"));
         }
-        ReadFuture read = new ReadFuture(isRelayed);
+        ReadFuture read = new ReadFuture(isRelayed, isRelayed ? needsLoop : needsApplier);
         if (consistency instanceof Consistency.Bounded bounded) {
             return ask(read, now -> readBounded(read, bounded, now));
         }
@@ -258,7 +269,7 @@ public final class Group<R> implements RaftGroup<R> {
         if (readableByAll) {
             return barrier.thenApply(index -> read.get());
         }
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> answer = new GuardedFuture<>(needsApplier);
         barrier.whenComplete((index, failure) -> {
             if (failure == null) {
                 effects.applier().read(refusal -> answer(answer, read, refusal));
@@ -322,7 +333,7 @@ public final class Group<R> implements RaftGroup<R> {
                     overloaded("askLeader requests of " + LeaderRequests.MAX_ASKING_BYTES + " bytes"));
         }
         ByteBuffer copy = LeaderRequests.copyOf(question);
-        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+        CompletableFuture<ByteBuffer> answer = new GuardedFuture<>(needsLoop);
         return ask(answer, now -> effects.questions().ask(copy, answer, server.leader(), now));
     }
 
@@ -345,7 +356,7 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<List<String>> explain() {
-        CompletableFuture<List<String>> done = new CompletableFuture<>();
+        CompletableFuture<List<String>> done = new GuardedFuture<>(needsLoop);
         if (loop.isHalted()) {
             return CompletableFuture.completedFuture(List.of(loop.whyHalted()));
         }
@@ -359,7 +370,7 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<List<FollowerStatus>> followers() {
-        CompletableFuture<List<FollowerStatus>> done = new CompletableFuture<>();
+        CompletableFuture<List<FollowerStatus>> done = new GuardedFuture<>(needsLoop);
         return ask(done, now -> {
             List<FollowerStatus> followers = server.followers(now);
             parts.workers().notifier().execute(() -> done.complete(followers));
@@ -373,13 +384,13 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<Void> transferLeadership(long target) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> done = new GuardedFuture<>(needsLoop);
         return ask(done, now -> server.transferLeadership(effects.changes().add(done), target, now));
     }
 
     @Override
     public CompletionStage<Configuration> changeMembership(Membership target, long expectedVersion) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> done = new GuardedFuture<>(needsLoop);
         return ask(done, now -> {
                     Configuration wanted = Memberships.toConfiguration(target, server.configuration())
                             .with(parts.sessions());
@@ -390,7 +401,7 @@ public final class Group<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<Long> takeSnapshot() {
-        CompletableFuture<Long> done = new CompletableFuture<>();
+        CompletableFuture<Long> done = new GuardedFuture<>(needsApplier);
         return ask(done, now -> effects.snapshots().request(done));
     }
 
@@ -425,8 +436,17 @@ public final class Group<R> implements RaftGroup<R> {
         inbox.offer(now -> loop.beginStop(patience.toNanos(), now));
     }
 
+    /** Throws if the group could not stop while the current thread waits for that. */
+    void checkMayAwaitStop() {
+        if (!stopped.isDone()) {
+            GroupWorkers workers = parts.workers();
+            new ThreadGuard(groupId(), List.of(workers.loop(), workers.applier(), workers.notifier())).run();
+        }
+    }
+
     @Override
     public void close(Duration patience) {
+        checkMayAwaitStop();
         beginClose(patience);
         try {
             stopped.join();

@@ -292,6 +292,11 @@ public final class Host implements Transport.Receiver {
         return droppedMessages.sum();
     }
 
+    /** Throws if a group could not stop while the current thread waits for that. */
+    public void checkMayAwaitStop() {
+        groups.values().forEach(Group::checkMayAwaitStop);
+    }
+
     /** Closes all groups, without waiting. */
     public CompletableFuture<Void> beginClose(Duration patience) {
         closed = true;

@@ -8,13 +8,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Reads that arrived together and are answered together.
  *
- * <p><b>Threads:</b> immutable but for the answer, which the first one to come gives.
+ * <p><b>Threads:</b> any thread may answer, and the first answer counts. {@link #readIndex} belongs to the loop.
  */
 final class ReadBatch {
     final long deadlineNanos;
 
     /** Whether no code of a caller runs when they are answered. */
     final boolean isRelayed;
+
+    /** The index that must be applied first; negative until the leader has confirmed it. */
+    long readIndex = -1;
 
     private final List<ReadFuture> reads;
     private final AtomicInteger pendingReads;

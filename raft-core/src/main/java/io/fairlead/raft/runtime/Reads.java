@@ -111,6 +111,7 @@ final class Reads {
     }
 
     private void release(ReadBatch batch, long index) {
+        batch.readIndex = index;
         long applied = appliedIndex.getAsLong();
         if (batch.isRelayed && index <= applied) {
             batch.complete(applied);
@@ -158,10 +159,21 @@ final class Reads {
                                 lastRefusal,
                                 leader,
                                 "group " + groupId + " could not serve the read in time: "
-                                        + inWords.apply(lastRefusal)));
+                                        + describeDelay(batch, inWords)));
             }
         }
         all.removeIf(batch -> batch.isAnswered() || batch.deadlineNanos - now <= 0);
+    }
+
+    private String describeDelay(ReadBatch batch, Function<Refusal, String> inWords) {
+        if (batch.readIndex < 0) {
+            return inWords.apply(lastRefusal);
+        }
+        long applied = appliedIndex.getAsLong();
+        return applied < batch.readIndex
+                ? "it needs entry " + batch.readIndex + ", but this member has applied only entry " + applied
+                        + "; the member is catching up, or its apply thread is slow or blocked"
+                : "the apply thread is slow or blocked";
     }
 
     /** The group stops. */

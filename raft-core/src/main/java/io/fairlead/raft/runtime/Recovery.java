@@ -254,6 +254,13 @@ record Recovery(
         }
         try (InputStream stream = parts.snapshots().open(snapshot)) {
             stateMachine.restore(stream, snapshot.lastIncluded().index());
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot restore the snapshot at index "
+                            + snapshot.lastIncluded().index() + ": " + e
+                            + "; check that restore() reads what writeTo() wrote, and that writeTo() closes the streams"
+                            + " that it wraps. If the snapshot is unusable, replace this member",
+                    e);
         }
         return snapshot.lastIncluded().index();
     }

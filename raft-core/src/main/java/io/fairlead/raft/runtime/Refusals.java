@@ -9,9 +9,12 @@ final class Refusals {
 
     /** Why what waited until its time was over was refused last; without a leader, what keeps the group from having one. */
     static String inWords(Refusal refusal, RaftServer server, Findings findings, long now) {
-        return refusal == Refusal.NOT_LEADER && server.leader() == 0
+        if (refusal != Refusal.NOT_LEADER) {
+            return inWords(refusal);
+        }
+        return server.leader() == 0
                 ? String.join("; ", findings.at(now))
-                : inWords(refusal);
+                : "the leader, member " + server.leader() + ", has not confirmed it";
     }
 
     /** One clause for a message to a person. */

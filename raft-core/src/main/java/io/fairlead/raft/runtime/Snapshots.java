@@ -184,7 +184,7 @@ final class Snapshots {
         taking = false;
         log.warn("could not write a snapshot; the log grows until a snapshot succeeds: group={}", groupId, cause);
         failWaiting(new NotAcceptedException(
-                Refusal.SICK_DISK, 0, "group " + groupId + " could not write the snapshot: " + cause.getMessage()));
+                Refusal.SICK_DISK, 0, "group " + groupId + " could not write the snapshot: " + cause));
     }
 
     /** A snapshot of a peer was installed. */

@@ -7,8 +7,8 @@ import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.RaftGroup.ProposalCallback;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.spi.GuardedFuture;
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> started by any; then one at a time, the group's or the session worker. The first completion wins.
  */
-abstract class RetryingRequest<R, T> extends CompletableFuture<T> implements ProposalCallback<Answer<R>> {
+abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements ProposalCallback<Answer<R>> {
     private static final long FIRST_PAUSE_NANOS = 10_000_000;
     private static final long LONGEST_PAUSE_NANOS = 1_000_000_000;
 
@@ -30,6 +30,7 @@ abstract class RetryingRequest<R, T> extends CompletableFuture<T> implements Pro
 
     /** @param inDoubt whether somebody else may have proposed the same before */
     RetryingRequest(SessionGroup<R> group, long patienceNanos, boolean inDoubt) {
+        super(group.guard());
         this.group = group;
         this.deadlineNanos = group.nanoTime() + patienceNanos;
         this.inDoubt = inDoubt;

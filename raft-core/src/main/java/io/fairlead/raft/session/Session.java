@@ -6,6 +6,7 @@ import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.SessionExpiredException;
 import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.spi.GuardedFuture;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -142,11 +143,12 @@ public final class Session<R> {
     }
 
     /** A command that has no number yet. */
-    private final class Waiting extends CompletableFuture<R> {
+    private final class Waiting extends GuardedFuture<R> {
         private final ByteBuffer command;
         private final long deadlineNanos;
 
         Waiting(ByteBuffer command, long deadlineNanos) {
+            super(group.guard());
             this.command = command;
             this.deadlineNanos = deadlineNanos;
         }

@@ -10,6 +10,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.FollowerStatus;
 import io.fairlead.raft.spi.Clock;
+import io.fairlead.raft.spi.GuardedFuture;
 import io.fairlead.raft.spi.Worker;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -127,6 +128,11 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         return sessions.getAsInt();
     }
 
+    /** A request needs the same threads as the end of the group. */
+    Runnable guard() {
+        return GuardedFuture.guardOf(ended);
+    }
+
     /** The opening of a session, until it is open. */
     private final class Opening extends RetryingRequest<R, Session<R>> {
         Opening() {
@@ -237,7 +243,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
 
     @Override
     public CompletionStage<R> propose(ByteBuffer command) {
-        CompletableFuture<R> future = new CompletableFuture<>();
+        CompletableFuture<R> future = new GuardedFuture<>(guard());
         propose(newProposal(command), new ProposalCallback<R>() {
             @Override
             public void onApplied(long index, R result) {

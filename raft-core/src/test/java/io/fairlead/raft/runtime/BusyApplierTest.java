@@ -3,8 +3,10 @@ package io.fairlead.raft.runtime;
 import static io.fairlead.raft.runtime.TestCluster.add;
 import static io.fairlead.raft.runtime.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fairlead.raft.Consistency;
+import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +70,24 @@ class BusyApplierTest {
         free.complete(true);
 
         assertThat(get(sum)).isEqualTo(11);
+    }
+
+    @Test
+    void a_read_that_times_out_names_the_apply_thread() {
+        RaftConfig config =
+                TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(1)).build();
+        try (TestCluster alone = TestCluster.started(1, config)) {
+            RaftGroup<Long> group = alone.group(alone.leader());
+            CompletableFuture<Boolean> busy = new CompletableFuture<>();
+            var unused = group.read(Consistency.LOCAL, () -> busy.complete(true) && free.join());
+            get(busy);
+            try {
+                assertThatThrownBy(() -> get(group.readBarrier(Consistency.LINEARIZABLE)))
+                        .hasMessageEndingWith("apply thread is slow or blocked");
+            } finally {
+                free.complete(true);
+            }
+        }
     }
 
     @Test

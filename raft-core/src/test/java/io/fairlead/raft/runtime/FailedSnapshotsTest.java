@@ -47,6 +47,20 @@ class FailedSnapshotsTest {
     }
 
     @Test
+    void a_start_from_an_incomplete_snapshot_names_the_snapshot() {
+        snapshot = out -> out.write(1);
+        try (RaftNode node = node()) {
+            TestCluster.get(start(node).takeSnapshot());
+        }
+
+        try (RaftNode node = node()) {
+            assertThatThrownBy(() -> start(node))
+                    .hasMessageContaining("cannot restore the snapshot at index")
+                    .hasMessageContaining("EOFException");
+        }
+    }
+
+    @Test
     void failed_snapshots_are_reported_until_one_succeeds() {
         snapshot = out -> {
             throw new IOException("no space\nleft");

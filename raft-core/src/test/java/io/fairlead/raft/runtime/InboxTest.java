@@ -83,7 +83,7 @@ class InboxTest {
     void whoever_waits_for_the_end_of_a_round_comes_with_the_message_that_may_end_it() {
         inbox.expect(2, false);
         inbox.propose(proposal(), false);
-        inbox.read(new ReadFuture(false));
+        inbox.read(new ReadFuture(false, () -> {}));
         worker.pass(1);
         assertThat(steps).isEmpty();
 
