@@ -3,7 +3,12 @@ package io.fairlead.chaos.kit;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.workload.MapClients;
 import io.fairlead.chaos.workload.Subject;
+import io.fairlead.raft.Codec;
 import io.fairlead.raft.spi.StateMachine;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +76,26 @@ public final class Simulated<M extends StateMachine<R>, R> {
     public Simulated<M, R> command(Function<Randomness, ByteBuffer> maker) {
         commands.add(maker);
         return this;
+    }
+
+    /**
+     * Adds a generator of typed commands, for a {@link io.fairlead.raft.spi.TypedStateMachine}.
+     *
+     * @param <C> the type of the commands
+     * @param codec the codec of the state machine
+     * @param maker generates a command; the command must depend only on the argument
+     * @return this
+     */
+    public <C> Simulated<M, R> command(Codec<C> codec, Function<Randomness, C> maker) {
+        return command(random -> {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try {
+                codec.write(maker.apply(random), new DataOutputStream(bytes));
+            } catch (IOException e) {
+                throw new UncheckedIOException("a generated command cannot be serialized", e);
+            }
+            return ByteBuffer.wrap(bytes.toByteArray());
+        });
     }
 
     /**

@@ -1,13 +1,18 @@
 package io.fairlead.chaos.kit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.faults.FaultKind;
+import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.raft.Codec;
 import io.fairlead.raft.spi.Command;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -85,6 +90,31 @@ class RaftSimulationExtensionTest {
         assertThatThrownBy(() -> run(simulated(Forgetful::new).sameState(Bank::accounts)))
                 .hasMessageContaining("K2 equal logs make equal states")
                 .hasMessageContaining("check snapshot, restore");
+    }
+
+    @Test
+    void snapshots_that_cannot_be_written_are_found() {
+        Supplier<Bank> unwritable = () -> new Bank() {
+            @Override
+            public Snapshot snapshot() {
+                return out -> {
+                    throw new NotSerializableException("Account");
+                };
+            }
+        };
+        assertThatThrownBy(() -> run(simulated(unwritable)))
+                .hasMessageContaining("K5 snapshots can be written")
+                .hasMessageContaining("NotSerializableException: Account");
+    }
+
+    @Test
+    void typed_commands_are_encoded_with_their_codec() {
+        Codec<String> codec = Codec.of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8));
+
+        ByteBuffer command =
+                new Simulated<Bank, Boolean>().command(codec, random -> "hi").newCommand(Randomness.of(1, "test"));
+
+        assertThat(command).isEqualTo(ByteBuffer.wrap(new byte[] {0, 0, 0, 2, 'h', 'i'}));
     }
 
     @Test

@@ -62,7 +62,10 @@ final class Churn implements Workload {
             ZooKeeper zooKeeper = ZooKeeperClients.connect(session, event -> {});
             try {
                 String node = "/churn" + ids.incrementAndGet();
-                call(session, "create znode", () -> ZooKeeperClients.create(zooKeeper, node, new byte[0], CreateMode.EPHEMERAL));
+                call(
+                        session,
+                        "create znode",
+                        () -> ZooKeeperClients.create(zooKeeper, node, new byte[0], CreateMode.EPHEMERAL));
                 for (int i = 0; i < ROUNDS_PER_ZOOKEEPER_SESSION && session.goesOn(); i++) {
                     deploy(session, deployed, round++);
                     live(session, protocols.get(i % protocols.size()));

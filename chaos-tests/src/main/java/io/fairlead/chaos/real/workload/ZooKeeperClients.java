@@ -46,7 +46,8 @@ final class ZooKeeperClients {
     /** Creates a node that everyone may use, unless it exists. */
     static CompletableFuture<Boolean> create(ZooKeeper client, String node, byte[] data, CreateMode mode) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        client.create(node, data, Ids.OPEN_ACL_UNSAFE, mode, (code, path, context, name) -> complete(done, code, true), null);
+        client.create(
+                node, data, Ids.OPEN_ACL_UNSAFE, mode, (code, path, context, name) -> complete(done, code, true), null);
         return done;
     }
 
