@@ -70,9 +70,8 @@ public final class RestoredCluster {
             LongConsumer progress)
             throws IOException {
         List<ClusterMember> all = parseMembers(initialCluster, token);
-        List<Path> dataDirectories = all.stream()
-                .map(member -> directory.resolve(member.name()))
-                .toList();
+        List<Path> dataDirectories =
+                all.stream().map(member -> directory.resolve(member.name())).toList();
         for (Path data : dataDirectories) {
             if (Files.exists(data)) {
                 throw new IOException(data + " already exists: remove it or choose another directory");
@@ -102,9 +101,8 @@ public final class RestoredCluster {
             LongConsumer progress)
             throws IOException {
         List<ClusterMember> all = parseMembers(initialCluster, token);
-        List<ClusterMember> own = all.stream()
-                .filter(member -> member.name().equals(name))
-                .toList();
+        List<ClusterMember> own =
+                all.stream().filter(member -> member.name().equals(name)).toList();
         if (own.isEmpty()) {
             throw new StartException("member '" + name + "' is not in --initial-cluster " + initialCluster
                     + ": set --name to the member whose data directory is to be restored");
@@ -172,8 +170,9 @@ public final class RestoredCluster {
 
     private static List<ClusterMember> parseMembers(String initialCluster, String token) {
         String[] options = {"--initial-cluster", initialCluster, "--initial-cluster-token", token};
-        return ServerConfigParser.readMembers(SettingSources.read(Program.KV_SERVER, options, Map.of(), new ArrayList<>())
-                .orElseThrow());
+        return ServerConfigParser.readMembers(
+                SettingSources.read(Program.KV_SERVER, options, Map.of(), new ArrayList<>())
+                        .orElseThrow());
     }
 
     private static void seedMembers(
