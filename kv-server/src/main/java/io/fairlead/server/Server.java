@@ -175,7 +175,7 @@ public final class Server implements AutoCloseable {
                 .toCompletableFuture()
                 .completeOnTimeout(false, config.electionTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        closeStore(replica().isWhole() && !consensus.group().stopped().isDone());
+        closeStore(replica().isWhole() && !consensus.group().isStopped());
         LOG.info("stopped: name={}", config.name());
     }
 

@@ -252,8 +252,16 @@ public interface RaftGroup<R> extends AutoCloseable {
     @Override
     void close();
 
-    /** {@return a future that completes when this group has stopped, exceptionally if a failure stopped it} */
+    /**
+     * {@return a future that completes when this group has stopped, exceptionally if a failure stopped it} Each call
+     * creates a future that stays in memory until then, so use {@link #isStopped()} to check repeatedly.
+     */
     CompletableFuture<Void> stopped();
+
+    /** {@return whether {@link #stopped()} is complete} */
+    default boolean isStopped() {
+        return stopped().isDone();
+    }
 
     /**
      * Receives the outcome of a proposal. Exactly one of {@link #onApplied} and {@link #onFailed} is called, once. The

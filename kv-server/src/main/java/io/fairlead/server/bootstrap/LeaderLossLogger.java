@@ -95,7 +95,7 @@ final class LeaderLossLogger implements RaftListener {
     }
 
     private synchronized boolean isStillLeaderless(long since) {
-        return isLeaderless && since == leaderlessSinceNanos && !group.stopped().isDone();
+        return isLeaderless && since == leaderlessSinceNanos && !group.isStopped();
     }
 
     private void check(long since) {

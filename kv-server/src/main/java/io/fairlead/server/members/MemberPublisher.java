@@ -117,7 +117,7 @@ public final class MemberPublisher {
 
     /** The level can also rise without a restart: when the last member of an earlier release is removed. */
     private void tick() {
-        if (store.featureLevel() >= FeatureLevel.SUPPORTED || group.stopped().isDone()) {
+        if (store.featureLevel() >= FeatureLevel.SUPPORTED || group.isStopped()) {
             return;
         }
         boolean isDue =
@@ -177,7 +177,7 @@ public final class MemberPublisher {
         var unused = stage.whenComplete((result, failure) -> {
             if (failure == null) {
                 worker.execute(onSuccess);
-            } else if (!group.stopped().isDone()) {
+            } else if (!group.isStopped()) {
                 worker.schedule(RETRY_NANOS, retry);
             }
         });

@@ -132,9 +132,7 @@ public final class Members {
             if (failure == null) {
                 return complete(change, maybeApplied, response, done);
             }
-            if (change.kind() == MemberChange.Kind.REMOVE
-                    && change.member() == group.memberId()
-                    && group.stopped().isDone()) {
+            if (change.kind() == MemberChange.Kind.REMOVE && change.member() == group.memberId() && group.isStopped()) {
                 // The leader cannot respond to a member that it has removed.
                 return done.complete(new Changed(change.member(), List.of()));
             }

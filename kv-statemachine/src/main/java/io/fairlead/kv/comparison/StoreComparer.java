@@ -89,7 +89,7 @@ public final class StoreComparer implements AutoCloseable {
      * This one may be what keeps them from comparing: when it leads, and somebody needs a snapshot of the damaged files.
      */
     private void lookForDamage() {
-        if (group.stopped().isDone()) {
+        if (group.isStopped()) {
             return; // The store is closed.
         }
         if (!store.isDamaged()) {

@@ -465,6 +465,11 @@ public final class Group<R> implements RaftGroup<R> {
         return stopped.copy();
     }
 
+    @Override
+    public boolean isStopped() {
+        return stopped.isDone();
+    }
+
     /** The loop has ended: ends the other stages, one after the other, the log last. */
     private void onHalted(@Nullable Throwable cause) {
         onEnding.run();

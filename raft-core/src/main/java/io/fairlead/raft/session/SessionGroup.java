@@ -183,7 +183,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         long ticket = tickets.incrementAndGet();
         waiting.put(ticket, errand);
         worker.schedule(pauseNanos, () -> attemptNow(ticket));
-        if (group.stopped().isDone()) {
+        if (group.isStopped()) {
             attemptNow(ticket);
         }
     }
@@ -224,7 +224,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     }
 
     private void look() {
-        if (group.stopped().isDone()) {
+        if (group.isStopped()) {
             return;
         }
         long now = nanoTime();
@@ -373,5 +373,10 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     @Override
     public CompletableFuture<Void> stopped() {
         return ended.copy();
+    }
+
+    @Override
+    public boolean isStopped() {
+        return ended.isDone();
     }
 }

@@ -159,7 +159,12 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
 
     @Override
     public CompletableFuture<Void> stopped() {
-        return stopped;
+        return stopped.copy();
+    }
+
+    @Override
+    public boolean isStopped() {
+        return stopped.isDone();
     }
 
     @Override

@@ -66,6 +66,16 @@ class SessionTest {
     }
 
     @Test
+    void an_idle_session_does_not_accumulate_futures() {
+        open();
+        int dependents = raft.stopped.getNumberOfDependents();
+
+        raft.pass(TIMEOUT.multipliedBy(10));
+
+        assertThat(raft.stopped.getNumberOfDependents()).isEqualTo(dependents);
+    }
+
+    @Test
     void x5_lost_answers_and_refusals_are_survived_without_a_second_effect() {
         Session<Long> session = open();
         raft.meets(Fate.ANSWER_LOST, Fate.REFUSED, Fate.LOST, Fate.ANSWER_LOST);
