@@ -40,12 +40,15 @@ final class Snapshots {
     private final Worker notifier;
     private final Clock clock;
     private final Reports reports;
-    private final List<CompletableFuture<Long>> waiting = new ArrayList<>();
+    private final List<Waiter> waiting = new ArrayList<>();
     private @Nullable SnapshotMeta latest;
     private Deletions deletions = new Deletions();
     private boolean taking;
     private long attemptedAt;
     private long neededIndex;
+
+    /** A caller that waits for a snapshot of {@code index} or later. */
+    private record Waiter(long index, CompletableFuture<Long> done) {}
 
     /** What writing a snapshot leads to. <b>Threads:</b> called on the snapshot worker. */
     interface Reports {
@@ -107,7 +110,7 @@ final class Snapshots {
             notifier.execute(() -> done.complete(appliedIndex));
             return;
         }
-        waiting.add(done);
+        waiting.add(new Waiter(appliedIndex, done));
         if (!taking) {
             take(appliedIndex);
         }
@@ -173,9 +176,13 @@ final class Snapshots {
         if (index >= latestIndex()) { // Else a peer's was installed while this one was written.
             latest = snapshot;
         }
-        List<CompletableFuture<Long>> done = List.copyOf(waiting);
-        waiting.clear();
-        notifier.execute(() -> done.forEach(each -> each.complete(index)));
+        List<Waiter> served =
+                waiting.stream().filter(each -> each.index() <= index).toList();
+        waiting.removeIf(each -> each.index() <= index);
+        notifier.execute(() -> served.forEach(each -> each.done().complete(index)));
+        if (!waiting.isEmpty()) { // They were requested after this snapshot's state was frozen.
+            take(appliedIndex);
+        }
         onApplied(appliedIndex, durableIndex);
     }
 
@@ -195,10 +202,10 @@ final class Snapshots {
 
     /** The group stops. */
     void failWaiting(RaftException failure) {
-        List<CompletableFuture<Long>> failed = List.copyOf(waiting);
+        List<Waiter> failed = List.copyOf(waiting);
         waiting.clear();
         if (!failed.isEmpty()) {
-            notifier.execute(() -> failed.forEach(each -> each.completeExceptionally(failure)));
+            notifier.execute(() -> failed.forEach(each -> each.done().completeExceptionally(failure)));
         }
     }
 

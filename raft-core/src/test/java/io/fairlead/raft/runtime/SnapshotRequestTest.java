@@ -1,0 +1,97 @@
+package io.fairlead.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.raft.message.SnapshotMeta;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/** When snapshots are taken, and what they contain. */
+class SnapshotRequestTest {
+    private static final int EVERY = 20;
+
+    private final SteppedCluster cluster = SteppedCluster.ofThree(settings -> settings.snapshotEveryEntries(EVERY));
+    private final SteppedNode node = cluster.node(2);
+
+    private long write(long from, long to) {
+        cluster.write(1, from, to);
+        cluster.converge();
+        return node.status().appliedIndex();
+    }
+
+    private CompletionStage<Long> request() {
+        CompletionStage<Long> snapshot = node.group().takeSnapshot();
+        cluster.settle();
+        return snapshot;
+    }
+
+    private SnapshotMeta latest() {
+        return node.snapshotStore().latest().orElseThrow();
+    }
+
+    @Test
+    void request_during_an_older_snapshot_waits_for_one_that_contains_the_applied_state() {
+        long first = write(1, 2);
+        node.pause(SteppedNode.SNAPSHOT_WRITER);
+        CompletionStage<Long> older = request();
+        CompletionStage<Long> same = request();
+        long second = write(3, 4);
+        CompletionStage<Long> newer = request();
+
+        node.resume(SteppedNode.SNAPSHOT_WRITER);
+
+        assertThat(cluster.get(older)).isEqualTo(first);
+        assertThat(cluster.get(same)).isEqualTo(first);
+        assertThat(cluster.get(newer)).isEqualTo(second);
+        assertThat(latest().lastIncluded().index()).isEqualTo(second);
+    }
+
+    @Test
+    void request_without_new_entries_returns_the_previous_snapshot() {
+        long index = write(1, 2);
+        cluster.get(request());
+        SnapshotMeta previous = latest();
+
+        assertThat(cluster.get(request())).isEqualTo(index);
+
+        assertThat(latest()).isEqualTo(previous);
+    }
+
+    @Test
+    void snapshot_is_taken_at_the_configured_interval() {
+        long applied = write(1, 1);
+        write(2, EVERY - applied);
+        assertThat(node.snapshotStore().latest()).isEmpty();
+
+        write(100, 100);
+
+        assertThat(latest().lastIncluded().index()).isEqualTo(EVERY);
+    }
+
+    @Test
+    void snapshot_that_becomes_due_during_another_is_taken_after_it() {
+        write(1, 1);
+        node.pause(SteppedNode.SNAPSHOT_WRITER);
+        CompletionStage<Long> first = request();
+        write(2, 2 * EVERY);
+        long applied = write(100, 101);
+
+        node.resume(SteppedNode.SNAPSHOT_WRITER);
+        cluster.get(first);
+        cluster.converge();
+
+        assertThat(latest().lastIncluded().index()).isEqualTo(applied);
+    }
+
+    @Test
+    void persistent_state_machine_gets_no_periodic_snapshots() {
+        node.persistent = true;
+        node.restart();
+        write(1, 1);
+        node.restart();
+
+        write(2, 2 * EVERY);
+
+        assertThat(node.snapshotStore().latest()).isEmpty();
+    }
+}
