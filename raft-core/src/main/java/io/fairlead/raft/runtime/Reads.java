@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The loop's side of linearizable reads: all that arrive in one step share one question to the core; a question that the
@@ -162,7 +163,9 @@ final class Reads {
                                         + describeDelay(batch, inWords)));
             }
         }
-        all.removeIf(batch -> batch.isAnswered() || batch.deadlineNanos - now <= 0);
+        Predicate<ReadBatch> hasEnded = batch -> batch.isAnswered() || batch.deadlineNanos - now <= 0;
+        all.removeIf(hasEnded);
+        held.removeIf(hasEnded);
     }
 
     private String describeDelay(ReadBatch batch, Function<Refusal, String> inWords) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SortedSet;
 
 /** Effects that come to nothing. */
-class NoOutbox implements Outbox {
+public class NoOutbox implements Outbox {
     @Override
     public void send(RaftMessage message) {}
 
