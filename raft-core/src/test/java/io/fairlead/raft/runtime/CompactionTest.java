@@ -185,4 +185,21 @@ class CompactionTest {
 
         assertThat(node.values()).isEqualTo(ValueList.range(1, DURABLE_CHECK));
     }
+
+    @Test
+    void configuration_of_an_older_snapshot_does_not_replace_the_compacted_one_at_a_restart() {
+        cluster.write(1, 1, 1);
+        snapshot(node);
+        Configuration changed = addLearner(4);
+        cluster.write(1, 2, 2);
+        cluster.converge();
+        node.machine().save();
+        cluster.write(1, 3, DURABLE_CHECK + 2);
+        cluster.converge();
+        assertThat(node.configurationOnDisk()).isEqualTo(changed);
+
+        node.restart();
+
+        assertThat(node.group().configuration()).isEqualTo(changed);
+    }
 }

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.raft.OutcomeUnknownException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftException.Effect;
+import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.AppendEntriesReply;
+import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.ForwardProposals;
+import io.fairlead.raft.message.ForwardProposalsReply;
 import io.fairlead.raft.message.HeartbeatReply;
+import io.fairlead.raft.message.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -251,5 +255,81 @@ class ProposalOutcomeTest {
         uncached.converge();
 
         assertThat(uncached.node(2).values()).isEqualTo(ValueList.range(1, 5));
+    }
+
+    @Test
+    void proposal_that_timed_out_is_not_sent_when_a_leader_appears() {
+        cluster.isolate(2);
+        cluster.await("no leader", () -> follower.status().leader() == 0);
+        CompletableFuture<Long> expired = follower.propose(1);
+        assertThat(cluster.failureOf(expired).effect()).isEqualTo(Effect.NONE);
+        CompletableFuture<Long> later = follower.propose(2);
+        cluster.settle();
+
+        assertAllHave(2L);
+        assertThat(later).isCompletedWithValue(2L);
+    }
+
+    @Test
+    void proposal_during_a_failed_leadership_transfer_is_retried_once() {
+        cluster.isolate(3);
+        var unused = leader.group().transferLeadership(3);
+        cluster.settle();
+
+        CompletableFuture<Long> local = leader.propose(1);
+        cluster.settle();
+        assertThat(local).isNotDone();
+
+        assertThat(cluster.get(local)).isEqualTo(1);
+        assertThat(cluster.get(follower.propose(2))).isEqualTo(2);
+        assertAllHave(1L, 2L);
+    }
+
+    /** If the rejection applied to the second copy, a third one would be sent and the command applied twice. */
+    @Test
+    void late_rejection_of_an_earlier_copy_does_not_cause_another_retry() {
+        cluster.drop(message -> message instanceof ForwardProposals && message.to() == 1);
+        CompletableFuture<Long> proposal = follower.propose(1);
+        cluster.settle();
+        Entry first = cluster.sent(ForwardProposals.class, 2).get(0).proposals().get(0);
+        cluster.hold(message -> message instanceof ForwardProposals);
+        cluster.get(leader.group().transferLeadership(3));
+        cluster.await("the retry", () -> !cluster.held.isEmpty());
+
+        cluster.deliver(new ForwardProposalsReply(1, 2, first.source(), List.of(first.sequence()), Refusal.NOT_LEADER));
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+
+        assertAllHave(1L);
+        assertThat(proposal).isCompletedWithValue(1L);
+    }
+
+    @Test
+    void proposal_that_is_cancelled_while_it_waits_for_a_leader_never_takes_effect() {
+        cluster.isolate(2);
+        cluster.await("no leader", () -> follower.status().leader() == 0);
+        CompletableFuture<Long> outcome = new CompletableFuture<>();
+        boolean[] isCancelled = {false};
+        follower.group().propose(follower.group().newProposal(TestCluster.add(1)), new RaftGroup.ProposalCallback<>() {
+            @Override
+            public boolean hasGivenUp() {
+                return isCancelled[0];
+            }
+
+            @Override
+            public void onApplied(long index, Long result) {
+                outcome.complete(result);
+            }
+
+            @Override
+            public void onFailed(RaftException failure) {
+                outcome.completeExceptionally(failure);
+            }
+        });
+        cluster.settle();
+
+        isCancelled[0] = true;
+
+        assertAllHave();
+        assertThat(cluster.failureOf(outcome).effect()).isEqualTo(Effect.NONE);
     }
 }

@@ -101,6 +101,45 @@ class RecoveryTest {
     }
 
     @Test
+    void log_is_discarded_if_it_ends_before_a_snapshot_of_the_same_term() throws IOException {
+        givenLog(new HardState(1, 3, 1), 1, 1);
+        givenSnapshot(1, 5);
+
+        node.start();
+
+        assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(node.syncedLog().recovered().last()).isEqualTo(new EntryId(1, 5));
+    }
+
+    @Test
+    void log_is_kept_if_it_was_compacted_past_a_snapshot_of_an_earlier_term() throws IOException {
+        node.persistent = true;
+        givenLog(new HardState(2, 3, 4), 1, 1, 2, 2, 2);
+        node.start();
+        cluster.settle();
+        node.crash();
+        givenSnapshot(1, 2);
+        node.syncedLog().compact(5);
+
+        node.start();
+
+        assertThat(node.status().standing()).isEqualTo(Standing.WHOLE);
+        assertThat(node.status().lastIndex()).isEqualTo(5);
+        assertThat(node.values()).containsExactly(-1L, -2L, -3L, -4L);
+    }
+
+    @Test
+    void log_is_discarded_if_it_was_compacted_up_to_the_snapshot_index_in_another_term() throws IOException {
+        givenLog(new HardState(2, 3, 1), 1, 1, 1, 1);
+        node.syncedLog().compact(4);
+        givenSnapshot(2, 3);
+
+        node.start();
+
+        assertThat(node.syncedLog().recovered().last()).isEqualTo(new EntryId(2, 3));
+    }
+
+    @Test
     void snapshot_of_a_later_term_raises_the_term_and_clears_the_vote() throws IOException {
         givenLog(new HardState(1, 3, 1), 1, 1);
         givenSnapshot(4, 6);

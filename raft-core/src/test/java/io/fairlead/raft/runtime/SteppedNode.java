@@ -28,7 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -156,6 +158,11 @@ final class SteppedNode {
         return group().status();
     }
 
+    /** The members whose addresses the transport knows. */
+    Set<Long> peers() {
+        return run().peers;
+    }
+
     ValueList machine() {
         return run().machine;
     }
@@ -202,6 +209,7 @@ final class SteppedNode {
     private final class Run implements Workers, Stores {
         private final ValueList machine = new ValueList(saved);
         private final Map<String, PausableWorker> workers = new TreeMap<>();
+        private final Set<Long> peers = new TreeSet<>();
         private @Nullable RaftGroup<Long> group;
         private @Nullable Worker current;
         private boolean isAlive = true;
@@ -296,10 +304,14 @@ final class SteppedNode {
             }
 
             @Override
-            public void addPeer(long memberId, String address) {}
+            public void addPeer(long memberId, String address) {
+                peers.add(memberId);
+            }
 
             @Override
-            public void removePeer(long memberId) {}
+            public void removePeer(long memberId) {
+                peers.remove(memberId);
+            }
 
             @Override
             public void close() {}

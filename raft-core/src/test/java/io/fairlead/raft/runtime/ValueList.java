@@ -27,6 +27,8 @@ final class ValueList implements StateMachine<Long> {
     /** Whether every command is on disk as soon as it is applied. */
     boolean savesAlways;
 
+    boolean isClosed;
+
     ValueList(Saved saved) {
         this.saved = saved;
         values = new ArrayList<>(saved.values());
@@ -81,6 +83,11 @@ final class ValueList implements StateMachine<Long> {
             values.add(data.readLong());
         }
         index = lastIncludedIndex;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
     }
 
     /** The values {@code from} to {@code to}. */
