@@ -1,7 +1,10 @@
 package io.fairlead.kv.watch;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.proto.Event;
+import io.fairlead.kv.proto.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +13,7 @@ final class RecordedWatch implements WatchListener {
     private final List<String> heard = new ArrayList<>();
     private int room = Integer.MAX_VALUE;
     private boolean fails;
+    private int dequeuedKeyBytes;
 
     /** Takes so many more messages. */
     void takeOnly(int messages) {
@@ -59,12 +63,32 @@ final class RecordedWatch implements WatchListener {
     }
 
     @Override
+    public void tooMany(String limit, long revision) {
+        hear("too many: " + limit);
+    }
+
+    @Override
+    public void dequeued(int keyBytes) {
+        dequeuedKeyBytes += keyBytes;
+    }
+
+    int dequeuedKeyBytes() {
+        return dequeuedKeyBytes;
+    }
+
+    @Override
     public void endedByRights(long watchId, KvError why, long revision) {
         hear("ended " + watchId + " " + why + " at " + revision);
     }
 
     @Override
     public void changed(long watchId, WatchEvents events) {
+        assertThat(events.encoded())
+                .as("the bytes that a client receives")
+                .isEqualTo(WatchResponse.newBuilder()
+                        .addAllEvents(events.events())
+                        .build()
+                        .toByteArray());
         StringBuilder line = new StringBuilder(watchId + ":");
         events.events().forEach(event -> line.append(' ').append(text(event)));
         hear(line + (events.isCut() ? " ..." : "") + " at " + events.revision());

@@ -17,6 +17,7 @@ final class SeededWorkers implements Workers {
     private final List<Later> timers = new ArrayList<>();
     private @Nullable SeededWorker current;
     private long now;
+    private String paused = "";
 
     SeededWorkers(long seed) {
         random = new Random(seed);
@@ -24,15 +25,29 @@ final class SeededWorkers implements Workers {
 
     @Override
     public Worker start(String name) {
-        SeededWorker worker = new SeededWorker();
+        SeededWorker worker = new SeededWorker(name);
         workers.add(worker);
         return worker;
     }
 
+    /** Stops the worker with this name from running tasks until {@link #resume}. */
+    void pause(String name) {
+        paused = name;
+    }
+
+    void resume() {
+        paused = "";
+    }
+
+    int scheduledTimers() {
+        return timers.size();
+    }
+
     /** Runs one task of some worker; returns false if there is none. */
     boolean step() {
-        List<SeededWorker> busy =
-                workers.stream().filter(worker -> !worker.tasks.isEmpty()).toList();
+        List<SeededWorker> busy = workers.stream()
+                .filter(worker -> !worker.tasks.isEmpty() && !worker.name.equals(paused))
+                .toList();
         if (busy.isEmpty()) {
             return false;
         }
@@ -76,7 +91,12 @@ final class SeededWorkers implements Workers {
 
     private final class SeededWorker implements Worker {
         final Queue<Runnable> tasks = new ArrayDeque<>();
+        private final String name;
         private boolean closed;
+
+        SeededWorker(String name) {
+            this.name = name;
+        }
 
         @Override
         public void execute(Runnable task) {

@@ -3,13 +3,10 @@ package io.fairlead.kv.watch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.KvStateMachine;
-import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
-import io.fairlead.raft.spi.Command;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -152,23 +149,15 @@ class WatchProgressTest {
 
     @Test
     void skipping_revisions_ends_older_watchers_and_is_reported_as_progress() {
-        long millis = 1_800_000_000_000L;
         watchFrom(50);
-        store.apply(List.of(store.command(
-                KvCommand.Kind.RAISE_FEATURE_LEVEL,
-                RaiseFeatureLevelRequest.newBuilder()
-                        .setLevel(FeatureLevel.ATOMIC_WRITES)
-                        .build())));
-        KvCommand.Origin origin = new KvCommand.Origin(0, millis, "", 0);
-        store.apply(List.of(new Command(
-                store.index() + 1, 1, KvCommand.encode(KvCommand.Kind.SKIP_REVISIONS, origin, new byte[0]), true)));
+        long revision = store.skipRevisions();
         workers.settle();
 
         watchFrom(0);
-        stream.requestProgress(millis * 1_000);
+        stream.requestProgress(revision);
         workers.settle();
 
-        assertThat(received).containsExactly("compacted", "progress " + millis * 1_000);
+        assertThat(received).containsExactly("compacted", "progress " + revision);
     }
 
     private final class Recorder implements WatchListener {

@@ -2,6 +2,7 @@ package io.fairlead.kv.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvOptions;
@@ -9,6 +10,7 @@ import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.proto.CompactionRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.raft.spi.Command;
@@ -98,6 +100,21 @@ final class WatchedStore implements AutoCloseable {
         apply(
                 KvCommand.Kind.COMPACTION,
                 CompactionRequest.newBuilder().setRevision(revision).build());
+    }
+
+    /** Skips revisions as after a restore from a backup, and returns the first one that is valid again. */
+    long skipRevisions() {
+        long millis = 1_800_000_000_000L;
+        apply(
+                KvCommand.Kind.RAISE_FEATURE_LEVEL,
+                RaiseFeatureLevelRequest.newBuilder()
+                        .setLevel(FeatureLevel.ATOMIC_WRITES)
+                        .build());
+        KvCommand.Origin origin = new KvCommand.Origin(0, millis, "", 0);
+        index++;
+        apply(List.of(
+                new Command(index, 1, KvCommand.encode(KvCommand.Kind.SKIP_REVISIONS, origin, new byte[0]), true)));
+        return millis * 1_000;
     }
 
     byte[] snapshot() throws IOException {

@@ -1,0 +1,428 @@
+package io.fairlead.kv.watch;
+
+import static io.fairlead.kv.watch.WatchedStore.put;
+import static io.fairlead.kv.watch.WatchedStore.putRequest;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.proto.CompactionRequest;
+import io.fairlead.kv.proto.RequestOp;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A watcher that reads from disk receives every event once and in order, or is told that the events are compacted. */
+class LaggingWatcherTest {
+    private static final String DISK = "kv-watch-disk";
+
+    /** No recent events stay in memory, a read from disk returns one revision, and three events fill the queue. */
+    private static final Limits TINY = new Limits(3, 100);
+
+    @TempDir
+    Path directory;
+
+    private final SeededWorkers workers = new SeededWorkers(1);
+    private final RecordedWatch watch = new RecordedWatch();
+    private WatchedStore store;
+    private WatchStream stream;
+
+    /** The events of the key "a" that {@link #putA} has caused. */
+    private final List<String> written = new ArrayList<>();
+
+    private long revision = 1;
+
+    @BeforeEach
+    void open() {
+        store = new WatchedStore(directory.resolve("kv"), workers, TINY);
+        stream = store.open(watch);
+    }
+
+    /** A view that was not released keeps the database open and locked. */
+    @AfterEach
+    void closeAndCheckThatAllViewsWereReleased() {
+        store.close();
+        new WatchedStore(directory.resolve("kv"), workers, TINY).close();
+    }
+
+    private static KeyRange key(String key) {
+        return KeyRange.of(key.getBytes(US_ASCII));
+    }
+
+    private static WatchSpec withPrevious(KeyRange range, long from) {
+        return new WatchSpec(range, from, true, true, true, 0, false);
+    }
+
+    private List<String> received() {
+        workers.settle();
+        return watch.heard();
+    }
+
+    /** The received events without the boundaries of their messages, and all other messages. */
+    private List<String> events(RecordedWatch listener) {
+        workers.settle();
+        return listener.heard().stream()
+                .flatMap(line -> line.matches("\\d+: .*")
+                        ? Stream.of(line.split(" ")).filter(word -> word.matches("\\d+[+-].*"))
+                        : Stream.of(line))
+                .toList();
+    }
+
+    private void create(WatchSpec spec) {
+        stream.create(spec);
+        assertThat(received()).singleElement().asString().startsWith("created");
+    }
+
+    private void putA() {
+        store.put("a", "v");
+        written.add(++revision + "+a=v");
+    }
+
+    private void putOther() {
+        store.put("other", "v");
+        revision++;
+    }
+
+    /** Writes faster than the worker delivers, so that the last {@code count} events must be read from disk. */
+    private void overflow(int count) {
+        for (int i = 0; i < 3 + count; i++) {
+            putA();
+        }
+    }
+
+    private void putAll(String value, String... keys) {
+        store.txn(Stream.of(keys).map(key -> put(putRequest(key, value))).toArray(RequestOp[]::new));
+        revision++;
+    }
+
+    @Test
+    void compaction_does_not_cancel_a_watcher_because_the_worker_was_slow() {
+        create(WatchSpec.of(key("a"), 0));
+
+        overflow(30);
+        store.compact(revision);
+
+        assertThat(events(watch)).isEqualTo(written);
+    }
+
+    @Test
+    void compaction_in_the_same_batch_as_the_events_does_not_cancel_the_watcher() {
+        create(WatchSpec.of(key("a"), 0));
+        overflow(0);
+
+        store.apply(List.of(
+                store.command(KvCommand.Kind.PUT, putRequest("a", "x")),
+                store.command(KvCommand.Kind.PUT, putRequest("a", "y")),
+                store.command(
+                        KvCommand.Kind.COMPACTION,
+                        CompactionRequest.newBuilder().setRevision(6).build())));
+
+        assertThat(events(watch)).containsExactly("2+a=v", "3+a=v", "4+a=v", "5+a=x", "6+a=y");
+    }
+
+    @ParameterizedTest(name = "{0} writes of other keys in between")
+    @ValueSource(ints = {0, 1, 3})
+    void watcher_on_a_slow_disk_receives_later_events_despite_compactions(int otherWrites) {
+        create(WatchSpec.of(key("a"), 0));
+        workers.pause(DISK);
+        overflow(2);
+
+        for (int round = 0; round < 4; round++) {
+            workers.settle();
+            for (int i = 0; i < otherWrites; i++) {
+                putOther();
+            }
+            store.compact(revision);
+            putA();
+            putA();
+        }
+        store.compact(revision);
+        workers.settle();
+        workers.resume();
+
+        assertThat(events(watch)).isEqualTo(written);
+        putA();
+        assertThat(events(watch)).containsExactly(revision + "+a=v");
+    }
+
+    /** The member keeps a limited number of views for such watchers. */
+    @Test
+    void watcher_is_cancelled_without_a_gap_if_the_disk_is_slower_than_many_compactions() {
+        create(WatchSpec.of(key("a"), 0));
+        workers.pause(DISK);
+        overflow(1);
+        for (int round = 0; round < 20; round++) {
+            workers.settle();
+            putOther();
+            store.compact(revision);
+            putA();
+        }
+        workers.settle();
+        workers.resume();
+        workers.step();
+        workers.step(); // The first view is now free, so that one of a later event is kept.
+        workers.pause(DISK);
+        putOther();
+        store.compact(revision);
+        putA();
+        workers.settle();
+        workers.resume();
+
+        List<String> events = events(watch);
+
+        int count = events.size() - 1;
+        assertThat(events.subList(0, count)).hasSizeGreaterThanOrEqualTo(4).isEqualTo(written.subList(0, count));
+        assertThat(events.get(count)).isEqualTo("compacted 0 at " + (revision - 1));
+    }
+
+    /** The view that is kept for the other watcher does not have the events before it. */
+    @ParameterizedTest(name = "both watch the same key: {0}")
+    @ValueSource(booleans = {false, true})
+    void watcher_of_compacted_history_does_not_skip_to_a_view_that_is_kept_for_another(boolean sameKey) {
+        create(WatchSpec.of(key("a"), 0));
+        putA();
+        putA();
+        putA();
+        store.compact(1);
+        workers.settle();
+        workers.pause(DISK);
+        RecordedWatch late = new RecordedWatch();
+        store.open(late).create(WatchSpec.of(sameKey ? key("a") : KeyRange.all(), 2));
+        workers.settle();
+        store.compact(4);
+        overflow(2);
+        workers.settle();
+        workers.resume();
+
+        assertThat(events(late)).containsExactly("created 0 at 4", "compacted 0 at 4");
+        assertThat(events(watch)).isEqualTo(written);
+    }
+
+    @Test
+    void watcher_is_cancelled_if_a_snapshot_lacks_its_next_events() throws IOException {
+        create(WatchSpec.of(key("a"), 0));
+        stream.create(WatchSpec.of(key("a"), 4));
+        try (WatchedStore leader = new WatchedStore(directory.resolve("leader"), new SeededWorkers(0), TINY)) {
+            IntStream.rangeClosed(2, 5).forEach(i -> leader.put("a", "v"));
+            leader.compact(4);
+            assertThat(received()).containsExactly("created 1 at 1");
+
+            store.restore(leader.snapshot(), leader.index());
+        }
+
+        assertThat(received()).containsExactly("compacted 0 at 4", "1: 4+a=v at 4", "1: 5+a=v at 5");
+    }
+
+    @Test
+    void compaction_is_reported_with_the_newest_compacted_revision_once_the_listener_is_ready() {
+        putA();
+        putA();
+        putA();
+        store.compact(3);
+        watch.takeOnly(1);
+        create(WatchSpec.of(key("a"), 2));
+        store.compact(4);
+
+        watch.takeOnly(10);
+        stream.resume();
+
+        assertThat(received()).containsExactly("compacted 0 at 4");
+        assertThat(store.counts().watchers()).isZero();
+    }
+
+    @Test
+    void watcher_of_skipped_revisions_is_cancelled_although_the_listener_was_not_ready() {
+        putA();
+        long valid = store.skipRevisions();
+        watch.takeOnly(1);
+        create(WatchSpec.of(key("a"), 50));
+
+        watch.takeOnly(10);
+        stream.resume();
+
+        assertThat(received()).containsExactly("compacted 0 at " + (valid + 1));
+    }
+
+    @Test
+    void skipping_revisions_keeps_watchers_that_start_after_them() {
+        long valid = 1_800_000_000_000_000L;
+        create(WatchSpec.of(key("a"), valid));
+        create(WatchSpec.of(key("a"), valid + 1));
+
+        assertThat(store.skipRevisions()).isEqualTo(valid);
+        assertThat(received()).containsExactly("compacted 0 at " + (valid + 1));
+
+        store.put("a", "v");
+        assertThat(events(watch)).containsExactly((valid + 1) + "+a=v");
+    }
+
+    @Test
+    void cancelled_watcher_receives_neither_events_nor_a_compaction_from_a_read_in_progress() {
+        overflow(0);
+        workers.pause(DISK);
+        create(WatchSpec.of(key("a"), 2));
+        create(WatchSpec.of(key("a"), 4));
+        store.compact(3);
+
+        stream.cancel(0);
+        stream.cancel(1);
+        assertThat(received()).containsExactly("cancelled 0 at 4", "cancelled 1 at 4");
+        workers.resume();
+
+        assertThat(received()).isEmpty();
+        assertThat(store.counts()).isEqualTo(new WatchCounts(1, 0, 0, 0));
+    }
+
+    /** The read in progress looks only for the keys of the first watcher. */
+    @Test
+    void watcher_that_is_created_during_a_read_of_other_keys_receives_its_events() {
+        putOther();
+        putA();
+        putOther();
+        workers.pause(DISK);
+        create(WatchSpec.of(key("unused"), 2));
+        create(WatchSpec.of(key("a"), 2));
+
+        workers.resume();
+
+        assertThat(events(watch)).isEqualTo(written);
+    }
+
+    /** Above 8 ranges and above 100 watchers, the changes are matched through the index. */
+    @ParameterizedTest(name = "{0} watchers")
+    @ValueSource(ints = {3, 110})
+    void watchers_that_share_a_read_receive_only_their_own_events(int count) {
+        putOther();
+        putAll("v", "k0", "k2");
+        workers.pause(DISK);
+        for (int i = 0; i < count; i++) {
+            create(WatchSpec.of(key("k" + i), 2));
+        }
+        create(new WatchSpec(key("k2"), 2, false, false, true, 0, false));
+
+        workers.resume();
+
+        assertThat(received()).containsExactlyInAnyOrder("0: 3+k0=v at 3", "2: 3+k2=v at 3");
+    }
+
+    @Test
+    void watchers_at_different_revisions_each_receive_their_events_once() {
+        overflow(3);
+        workers.pause(DISK);
+        List<RecordedWatch> listeners = new ArrayList<>();
+        for (int from = 2; from <= revision; from++) {
+            listeners.add(new RecordedWatch());
+            store.open(listeners.get(from - 2)).create(WatchSpec.of(key("a"), from));
+        }
+        workers.settle();
+        listeners.forEach(RecordedWatch::heard);
+
+        overflow(2);
+        workers.settle();
+        workers.resume();
+
+        for (int i = 0; i < listeners.size(); i++) {
+            assertThat(events(listeners.get(i))).isEqualTo(written.subList(i, written.size()));
+        }
+    }
+
+    @Test
+    void previous_values_arrive_in_order_if_there_are_too_many_to_read_at_once() {
+        putAll("1", "a", "b", "c", "d");
+        create(withPrevious(KeyRange.all(), 0));
+
+        store.put("a", "2");
+        putAll("3", "a", "b", "c", "d");
+        store.compact(4);
+
+        assertThat(events(watch)).containsExactly("3+a=2(1)", "4+a=3(2)", "4+b=3(1)", "4+c=3(1)", "4+d=3(1)");
+    }
+
+    @Test
+    void previous_value_is_omitted_only_at_the_compacted_revision() {
+        IntStream.rangeClosed(2, 4).forEach(i -> store.put("a", "v" + i));
+        store.compact(3);
+
+        stream.create(withPrevious(key("a"), 3));
+
+        assertThat(events(watch)).containsExactly("created 0 at 4", "3+a=v3", "4+a=v4(v3)");
+    }
+
+    @Test
+    void fragments_of_a_revision_are_neither_repeated_nor_lost_if_the_listener_pauses_after_each() {
+        create(new WatchSpec(KeyRange.between(new byte[] {'b'}, null), 0, false, true, true, 1, false));
+        watch.takeOnly(1);
+        putAll("v", "a", "b", "c", "d", "e", "f");
+        putAll("v", "b");
+
+        List<String> messages = new ArrayList<>(received());
+        for (int i = 0; i < 6; i++) {
+            watch.takeOnly(1);
+            stream.resume();
+            messages.addAll(received());
+        }
+
+        assertThat(messages)
+                .containsExactly(
+                        "0: 2+b=v ... at 2",
+                        "0: 2+c=v ... at 2",
+                        "0: 2+d=v ... at 2",
+                        "0: 2+e=v ... at 2",
+                        "0: 2+f=v at 2",
+                        "0: 3+b=v at 3");
+    }
+
+    @Test
+    void progress_is_not_reported_for_a_watcher_that_is_reading_from_disk() {
+        overflow(0);
+        workers.pause(DISK);
+        create(new WatchSpec(key("a"), 2, false, true, true, 0, true));
+
+        stream.requestProgress();
+        stream.requestProgress(revision);
+        workers.pass(2 * WatchedStore.PROGRESS.toNanos());
+        assertThat(received()).isEmpty();
+
+        workers.resume();
+        assertThat(events(watch)).containsExactly("2+a=v", "3+a=v", "4+a=v", "progress -1 at 4");
+    }
+
+    @Test
+    void pending_progress_is_reported_when_the_only_lagging_watcher_is_compacted() {
+        overflow(0);
+        workers.pause(DISK);
+        create(WatchSpec.of(key("a"), 0));
+        create(WatchSpec.of(key("a"), 2));
+        stream.requestProgress(revision);
+        store.compact(revision);
+        assertThat(received()).isEmpty();
+
+        workers.resume();
+
+        assertThat(received()).containsExactly("compacted 1 at 4", "progress -1 at 4");
+    }
+
+    @Test
+    void closing_the_store_releases_the_views_of_undelivered_events() {
+        create(WatchSpec.of(key("a"), 0));
+        workers.pause(DISK);
+        overflow(2);
+        assertThat(events(watch)).isEqualTo(written.subList(0, 3));
+        overflow(2);
+
+        store.close();
+
+        workers.resume();
+        assertThat(received()).isEmpty();
+    }
+}

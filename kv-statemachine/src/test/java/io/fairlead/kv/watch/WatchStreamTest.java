@@ -1,0 +1,245 @@
+package io.fairlead.kv.watch;
+
+import static io.fairlead.kv.watch.WatchedStore.put;
+import static io.fairlead.kv.watch.WatchedStore.putRequest;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvError;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Several watchers on one stream: their options, their progress, and what is released when they end. */
+class WatchStreamTest {
+    private static final KeyRange A = KeyRange.of("a".getBytes(US_ASCII));
+    private static final KeyRange B = KeyRange.of("b".getBytes(US_ASCII));
+    private static final long INTERVAL = WatchedStore.PROGRESS.toNanos();
+
+    private final SeededWorkers workers = new SeededWorkers(1);
+    private final RecordedWatch watch = new RecordedWatch();
+    private WatchedStore store;
+    private WatchStream stream;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        store = new WatchedStore(directory, workers, Limits.USUAL);
+        stream = store.open(watch);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private List<String> received() {
+        workers.settle();
+        return watch.heard();
+    }
+
+    private void create(WatchSpec... specs) {
+        List.of(specs).forEach(stream::create);
+        assertThat(received()).hasSameSizeAs(specs).allMatch(line -> line.startsWith("created"));
+    }
+
+    private void cancel(long id) {
+        stream.cancel(id);
+        assertThat(received()).singleElement().asString().startsWith("cancelled " + id);
+    }
+
+    private static WatchSpec withProgress(KeyRange range, long from) {
+        return new WatchSpec(range, from, false, true, true, 0, true);
+    }
+
+    @Test
+    void watchers_of_one_key_keep_their_own_options() {
+        store.put("a", "1");
+        create(
+                WatchSpec.of(A, 0),
+                new WatchSpec(A, 0, true, true, true, 0, false),
+                new WatchSpec(A, 0, false, false, true, 0, false),
+                new WatchSpec(A, 0, false, true, false, 0, false),
+                new WatchSpec(A, 0, true, false, true, 0, false));
+
+        store.put("a", "2");
+        assertThat(received()).containsExactlyInAnyOrder("0: 3+a=2 at 3", "1: 3+a=2(1) at 3", "3: 3+a=2 at 3");
+        cancel(1);
+        cancel(3);
+        store.delete("a");
+        assertThat(received()).containsExactlyInAnyOrder("0: 4-a at 4", "2: 4-a at 4", "4: 4-a(2) at 4");
+    }
+
+    @Test
+    void cancelling_watchers_of_one_key_in_any_order_keeps_the_others() {
+        WatchSpec spec = WatchSpec.of(A, 0);
+        create(spec, spec, spec, spec, spec);
+
+        cancel(2);
+        cancel(1);
+        store.put("a", "1");
+        assertThat(received()).containsExactlyInAnyOrder("0: 2+a=1 at 2", "3: 2+a=1 at 2", "4: 2+a=1 at 2");
+
+        cancel(4);
+        cancel(3);
+        store.put("a", "2");
+        assertThat(received()).containsExactly("0: 3+a=2 at 3");
+
+        cancel(0);
+        store.put("a", "3");
+        assertThat(workers.step())
+                .as("a write of the unwatched key wakes a worker")
+                .isFalse();
+    }
+
+    @Test
+    void fragments_end_at_a_revision_if_possible_and_report_no_later_revision() {
+        store.put("a", "1");
+        store.txn(put(putRequest("a", "2")), put(putRequest("b", "2")));
+        store.put("z", "3");
+
+        stream.create(new WatchSpec(KeyRange.between(A.from(), new byte[] {'c'}), 2, false, true, true, 400, false));
+
+        assertThat(received()).containsExactly("created 0 at 4", "0: 2+a=1 at 2", "0: 3+a=2 3+b=2 at 4");
+    }
+
+    @Test
+    void paused_watcher_resumes_from_memory_within_the_revision() {
+        create(new WatchSpec(KeyRange.all(), 0, false, true, true, 1, false));
+        watch.takeOnly(2);
+        store.txn(put(putRequest("a", "1")), put(putRequest("b", "1")), put(putRequest("c", "1")));
+        assertThat(received()).containsExactly("0: 2+a=1 ... at 2", "0: 2+b=1 ... at 2");
+
+        watch.takeOnly(10);
+        stream.resume();
+        assertThat(received()).containsExactly("0: 2+c=1 at 2");
+
+        stream.resume();
+        assertThat(received()).isEmpty();
+    }
+
+    @Test
+    void progress_waits_until_the_start_revision_of_a_watcher_is_the_next_one() {
+        create(WatchSpec.of(A, 4));
+        store.put("b", "1");
+        stream.requestProgress();
+        assertThat(received()).isEmpty();
+
+        store.put("b", "2");
+        stream.requestProgress();
+        assertThat(received()).containsExactly("progress -1 at 3");
+    }
+
+    @Test
+    void cancelled_watcher_of_a_future_revision_does_not_block_progress() {
+        create(WatchSpec.of(A, 0), WatchSpec.of(A, 100));
+        cancel(1);
+
+        stream.requestProgress();
+
+        assertThat(received()).containsExactly("progress -1 at 1");
+    }
+
+    @Test
+    void progress_request_is_kept_if_the_events_before_it_fill_the_listener() {
+        create(WatchSpec.of(A, 0));
+        watch.takeOnly(1);
+        stream.requestProgress();
+        store.put("a", "1");
+        assertThat(received()).containsExactly("0: 2+a=1 at 2");
+
+        watch.takeOnly(10);
+        stream.resume();
+
+        assertThat(received()).containsExactly("progress -1 at 2");
+    }
+
+    @Test
+    void progress_request_for_a_future_revision_is_answered_after_several_commits() {
+        create(WatchSpec.of(A, 0));
+        stream.requestProgress(4);
+        for (int revision = 2; revision <= 4; revision++) {
+            assertThat(received()).isEmpty();
+            store.put("b", "v");
+        }
+        assertThat(received()).containsExactly("progress -1 at 4");
+
+        store.put("b", "v");
+        assertThat(workers.step()).as("a later write wakes a worker").isFalse();
+    }
+
+    @Test
+    void periodic_progress_is_sent_once_to_each_watcher_that_requested_it() {
+        create(WatchSpec.of(A, 0), withProgress(A, 0), withProgress(B, 0), withProgress(B, 100));
+
+        workers.pass(INTERVAL);
+        assertThat(received()).containsExactlyInAnyOrder("progress 1 at 1", "progress 2 at 1");
+
+        watch.takeOnly(0);
+        workers.pass(INTERVAL);
+        assertThat(received()).isEmpty();
+    }
+
+    @Test
+    void closing_a_stream_twice_releases_its_watchers_and_timer_once() {
+        create(withProgress(A, 0));
+
+        stream.close();
+        stream.close();
+        stream.create(WatchSpec.of(B, 0));
+
+        assertThat(received()).isEmpty();
+        assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
+        assertThat(workers.scheduledTimers()).isZero();
+    }
+
+    @Test
+    void ended_watcher_no_longer_counts_against_the_limit() {
+        stream = store.open(watch, new OneWatcher());
+        create(WatchSpec.of(A, 0));
+
+        stream.create(WatchSpec.of(B, 0));
+        assertThat(received()).containsExactly("too many: one watcher");
+        store.put("b", "1");
+        assertThat(received()).isEmpty();
+
+        cancel(0);
+        create(WatchSpec.of(B, 0));
+    }
+
+    @Test
+    void listener_is_told_the_key_bytes_of_each_request_that_leaves_the_queue() {
+        create(WatchSpec.of(KeyRange.between(new byte[] {1, 2}, new byte[] {3, 4, 5}), 0));
+        assertThat(watch.dequeuedKeyBytes()).isEqualTo(5);
+
+        create(WatchSpec.of(KeyRange.between(new byte[] {1, 2}, null), 0));
+        assertThat(watch.dequeuedKeyBytes()).isEqualTo(7);
+    }
+
+    private static final class OneWatcher implements WatchRights {
+        private int watchers;
+
+        @Override
+        public long revision() {
+            return 0;
+        }
+
+        @Override
+        public Optional<KvError> refusal(KeyRange range) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Place place(KeyRange range) {
+            if (watchers > 0) {
+                return Place.none("one watcher");
+            }
+            watchers++;
+            return new Place("", () -> watchers--);
+        }
+    }
+}
