@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /** A clock that moves when it is told to, and runs all workers' tasks in the order of their times on the way. */
-final class VirtualTime implements Clock {
+public final class VirtualTime implements Clock {
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
     private long now = 1_000_000_000;
@@ -19,7 +19,7 @@ final class VirtualTime implements Clock {
     private record Task(long atNanos, long number, Machine machine, Runnable work) {}
 
     /** Workers that stand still together. */
-    final class Machine implements Workers {
+    public final class Machine implements Workers {
         private final List<Runnable> missed = new ArrayList<>();
         private boolean paused;
 
@@ -82,7 +82,7 @@ final class VirtualTime implements Clock {
         tasks.add(new Task(now + delayNanos, count++, machine, work));
     }
 
-    void pass(Duration duration) {
+    public void pass(Duration duration) {
         long until = now + duration.toNanos();
         while (!tasks.isEmpty() && tasks.peek().atNanos <= until) {
             Task next = tasks.remove();

@@ -133,6 +133,75 @@ class LeaseTimesTest {
     }
 
     @Test
+    void clearing_a_checkpoint_restarts_the_checkpoints_of_that_lease_only() {
+        for (int id = 1; id <= 2_000; id++) {
+            times.put(id, 100, 3, 3_000);
+        }
+        assertThat(visit(0).noted).isEmpty();
+        List<Long> renewed = List.of(1L, 1_500L);
+
+        for (long id : renewed) {
+            times.extend(times.find(id), 52_000);
+            times.clearNote(id, 3);
+            assertThat(times.notedSeconds(times.find(id))).isZero();
+            assertThat(times.grantedSeconds(times.find(id))).isEqualTo(100);
+        }
+
+        assertThat(visit(2_000).noted).isEqualTo(Map.of(1L, 50L, 1_500L, 50L));
+    }
+
+    @Test
+    void clearing_an_older_checkpoint_keeps_the_newer_one() {
+        times.put(1, 100, 25, 25_000);
+
+        times.clearNote(1, 50);
+
+        assertThat(times.notedSeconds(times.find(1))).isEqualTo(25);
+    }
+
+    @Test
+    void late_results_for_a_removed_lease_are_ignored() {
+        times.put(1, 10, 5, 5_000);
+        times.remove(1);
+
+        times.clearNote(1, 5);
+        times.showAgain(1);
+        times.hold(1, 9_000);
+
+        assertThat(times.find(1)).isNegative();
+        assertThat(visit(60_000).expired).isEmpty();
+    }
+
+    @Test
+    void expired_lease_is_ending_until_it_is_shown_again() {
+        times.put(1, 60, 0, 60_000);
+        int slot = times.put(2, 3, 0, 3_000);
+
+        assertThat(visit(3_000).expired).containsExactly(2L);
+        assertThat(times.isEnding(slot)).isTrue();
+
+        times.showAgain(2);
+        assertThat(times.isEnding(slot)).isFalse();
+    }
+
+    @Test
+    void final_checkpoint_is_limited_and_omits_expired_and_removed_leases() {
+        long now = 100_000;
+        times.put(1, 30, 0, now);
+        times.put(2, 30, 0, now + 20_000);
+        for (int id = 3; id <= 6; id++) {
+            times.put(id, 30, 0, now + 1_000 * id);
+        }
+        times.remove(3);
+
+        Seen seen = new Seen();
+        times.visitSilent(now, 2, seen);
+
+        assertThat(seen.noted).isEqualTo(Map.of(4L, 4L, 5L, 5L));
+        assertThat(seen.expired).isEmpty();
+    }
+
+    @Test
     void who_has_enough_is_shown_the_rest_later() {
         for (int id = 1; id <= 3_000; id++) {
             times.put(id, 10, 0, 10_000);

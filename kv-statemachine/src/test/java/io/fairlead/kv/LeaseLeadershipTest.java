@@ -1,0 +1,248 @@
+package io.fairlead.kv;
+
+import static io.fairlead.kv.TestStore.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.MessageLite;
+import io.fairlead.kv.lease.LeaseKeeper;
+import io.fairlead.kv.lease.TimeToLive;
+import io.fairlead.kv.proto.LeaseGrantRequest;
+import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.raft.spi.Command;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Only the current leader decides about leases, and it takes over all of them. */
+class LeaseLeadershipTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private FakeCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        cluster = new FakeCluster(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    /** Commits requests before the first election. */
+    private void commit(KvCommand.Kind kind, List<? extends MessageLite> requests) {
+        List<Command> commands = new ArrayList<>();
+        for (MessageLite request : requests) {
+            commands.add(new Command(
+                    cluster.log.size() + commands.size() + 1,
+                    1,
+                    KvCommand.encode(kind, KvCommand.Origin.NONE, request),
+                    true));
+        }
+        cluster.log.addAll(commands);
+        cluster.members.forEach(member -> member.machine.applyAll(commands, (position, result) -> {}));
+    }
+
+    /** Grants the leases 1 to {@code count}. */
+    private void grant(int count, long seconds) {
+        commit(
+                KvCommand.Kind.LEASE_GRANT,
+                LongStream.rangeClosed(1, count)
+                        .mapToObj(id -> LeaseGrantRequest.newBuilder()
+                                .setID(id)
+                                .setTTL(seconds)
+                                .build())
+                        .toList());
+    }
+
+    private void attach(long lease, int keys) {
+        commit(
+                KvCommand.Kind.PUT,
+                IntStream.range(0, keys)
+                        .mapToObj(i -> PutRequest.newBuilder()
+                                .setKey(bytes(lease + "/" + i))
+                                .setLease(lease)
+                                .build())
+                        .toList());
+    }
+
+    private void elect(int member) {
+        cluster.elect(member);
+        cluster.pass(Duration.ZERO);
+    }
+
+    private LeaseKeeper keeper(int member) {
+        return cluster.member(member).keeper;
+    }
+
+    private boolean exists(long lease) {
+        return cluster.member(3).machine.store().lease(lease).isPresent();
+    }
+
+    private static ByteBuffer renewalOf(long lease) {
+        return ByteBuffer.allocate(10)
+                .put((byte) 1)
+                .put((byte) 1)
+                .putLong(lease)
+                .flip();
+    }
+
+    /** It reads 1,000 leases at a time. */
+    @Test
+    void new_leader_expires_all_leases_of_earlier_terms() {
+        grant(1_002, 2);
+        elect(1);
+
+        cluster.pass(Duration.ofSeconds(5));
+
+        assertThat(LongStream.rangeClosed(1, 1_002).filter(this::exists)).isEmpty();
+    }
+
+    @Test
+    void idle_time_of_a_lease_that_is_not_loaded_yet_counts_from_the_election() {
+        grant(1_002, 60);
+        cluster.elect(1);
+
+        CompletionStage<Long> left = keeper(1).ifIdle(1_002, 10_000, () -> {
+            throw new AssertionError("the lease is not idle");
+        });
+
+        assertThat(cluster.get(left)).isBetween(10_000L, 12_000L);
+    }
+
+    /** One command stops after 200 keys. */
+    @Test
+    void leases_that_did_not_fit_into_one_expiry_are_expired_by_the_next() {
+        grant(3, 2);
+        attach(1, 200);
+        attach(2, 200);
+        elect(1);
+
+        cluster.pass(Duration.ofSeconds(4));
+
+        assertThat(LongStream.rangeClosed(1, 3).filter(this::exists)).isEmpty();
+    }
+
+    @Test
+    void former_leader_proposes_nothing_and_rejects_requests() {
+        grant(1, 20);
+        elect(1);
+        elect(2);
+        int entries = cluster.log.size();
+
+        for (int i = 0; i < 6; i++) {
+            cluster.pass(Duration.ofSeconds(5));
+            assertThat(cluster.get(keeper(2).renew(1))).isEqualTo(20);
+        }
+        CompletionStage<ByteBuffer> renewal = keeper(1).answer(renewalOf(1));
+        CompletionStage<Long> write = keeper(1).ifIdle(1, 0, () -> CompletableFuture.completedFuture(true));
+        cluster.pass(SECOND);
+
+        assertThat(cluster.log).hasSize(entries);
+        assertThat(renewal).isCompletedExceptionally();
+        assertThat(write).isCompletedExceptionally();
+    }
+
+    /** Its read barrier succeeds, but another leader may have renewed the lease in between. */
+    @Test
+    void request_of_an_earlier_term_fails_although_the_member_leads_again() {
+        grant(1, 60);
+        elect(1);
+        CompletionStage<ByteBuffer> renewal = keeper(1).answer(renewalOf(1));
+        cluster.pass(Duration.ZERO);
+
+        elect(2);
+        elect(1);
+        cluster.pass(SECOND);
+
+        assertThat(renewal).isCompletedExceptionally();
+    }
+
+    @Test
+    void write_for_an_idle_lease_is_not_started_twice_or_for_an_unknown_lease() {
+        grant(1, 60);
+        elect(1);
+        cluster.pass(Duration.ofSeconds(5));
+        List<Long> writes = new ArrayList<>();
+
+        for (long lease : List.of(1L, 1L, 2L)) {
+            var unused = keeper(1).ifIdle(lease, 1_000, () -> {
+                writes.add(lease);
+                return new CompletableFuture<>();
+            });
+        }
+        cluster.pass(SECOND);
+
+        assertThat(writes).containsExactly(1L);
+    }
+
+    @Test
+    void failed_write_for_an_idle_lease_ends_with_the_term() {
+        grant(1, 60);
+        elect(1);
+        cluster.pass(Duration.ofSeconds(5));
+        CompletableFuture<Boolean> write = new CompletableFuture<>();
+        CompletionStage<Long> result = keeper(1).ifIdle(1, 1_000, () -> write);
+        cluster.pass(SECOND);
+
+        elect(2);
+        write.completeExceptionally(new IllegalStateException("the leader has changed"));
+        cluster.pass(SECOND);
+
+        assertThat(result).isCompletedWithValue(0L);
+    }
+
+    @Test
+    void held_lease_has_no_time_left_and_an_unknown_lease_is_reported_as_unknown() {
+        grant(1, 2);
+        cluster.held.add(1L);
+        elect(1);
+
+        assertThat(cluster.get(keeper(2).timeToLive(2))).isEqualTo(new TimeToLive(-1, 0));
+        assertThat(cluster.get(keeper(2).renew(2))).isZero();
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(cluster.get(keeper(2).timeToLive(1))).isEqualTo(new TimeToLive(0, 2));
+    }
+
+    @Test
+    void final_checkpoint_reports_failure_if_it_is_not_committed() {
+        grant(1, 60);
+        elect(1);
+        cluster.pass(Duration.ofSeconds(25));
+
+        CompletionStage<Boolean> inOtherTerm = keeper(1).prepareToLeave();
+        cluster.pass(Duration.ZERO);
+        elect(2);
+        assertThat(cluster.get(inOtherTerm)).isFalse();
+
+        assertThat(cluster.get(keeper(2).prepareToLeave()))
+                .as("nothing to write")
+                .isTrue();
+        cluster.pass(Duration.ofSeconds(25));
+        cluster.member(2).cutOff();
+        assertThat(cluster.get(keeper(2).prepareToLeave())).isFalse();
+    }
+
+    @Test
+    void closed_keeper_fails_its_calls_and_expires_nothing() {
+        grant(1, 2);
+        elect(1);
+        CompletionStage<Long> renewal = keeper(1).renew(1);
+
+        keeper(1).close();
+        cluster.pass(Duration.ofSeconds(10));
+
+        assertThat(renewal).isCompletedExceptionally();
+        assertThat(exists(1)).isTrue();
+    }
+}
