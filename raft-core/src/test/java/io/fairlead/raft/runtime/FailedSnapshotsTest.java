@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a snapshot whose state machine closes the stream or fails. */
 class FailedSnapshotsTest {
-    private volatile StateMachine.Snapshot snapshot;
-    private volatile ToLongFunction<Metric> gauges;
-    private volatile Object restored;
+    private volatile StateMachine.Snapshot snapshot = out -> {};
+    private volatile ToLongFunction<Metric> gauges = metric -> -1;
+    private volatile Object restored = "nothing";
 
     @TempDir
     Path directory;
