@@ -54,6 +54,17 @@ class ObsoleteSnapshotsTest {
         assertThat(isThere(fetched)).isTrue();
     }
 
+    @Test
+    void nothing_is_deleted_while_a_snapshot_is_being_taken() throws IOException {
+        SnapshotMeta older = stored(10);
+        snapshots.onWritten(stored(20), 20, 0);
+        snapshots.need(30, 30);
+
+        tidyUp();
+
+        assertThat(isThere(older)).isTrue();
+    }
+
     private void tidyUp() {
         snapshots.deleteObsolete();
         slowWriter.pass(1);
@@ -70,7 +81,7 @@ class ObsoleteSnapshotsTest {
         return store.read(snapshot.id(), 0, ByteBuffer.allocate(0));
     }
 
-    private static final class Unheard implements Snapshots.Reports {
+    static final class Unheard implements Snapshots.Reports {
         @Override
         public void written(SnapshotMeta snapshot, long tookNanos) {}
 

@@ -272,4 +272,22 @@ class ReadBarrierTest {
 
         assertThat(valuesWhenReady).containsExactly(List.of(1L, 2L));
     }
+
+    @Test
+    void read_that_arrives_in_the_same_step_as_a_failure_of_the_group_fails() {
+        follower.pause(SteppedNode.APPLIER);
+        follower.machine().beforeApply = () -> {
+            throw new IllegalStateException("injected error");
+        };
+        cluster.write(1, 1, 1);
+        cluster.pass(SteppedCluster.ELECTION_TIMEOUT);
+        follower.pause(SteppedNode.LOOP);
+        CompletableFuture<List<Long>> read = follower.read();
+        follower.resume(SteppedNode.APPLIER);
+        cluster.settle();
+
+        follower.resume(SteppedNode.LOOP);
+
+        assertThat(cluster.failureOf(read)).isInstanceOf(GroupStoppedException.class);
+    }
 }

@@ -403,6 +403,31 @@ class RecoveryTest {
         assertThat(first.values()).containsExactly(1L, 2L);
     }
 
+    @Test
+    void newest_configuration_is_recorded_at_the_start_if_a_failure_prevented_that() {
+        cluster.start();
+        node.failingWrites = "write configuration.newest"::equals;
+        cluster.get(cluster.node(1).group().changeMembership(withLearner(), -1));
+        node.crash();
+        node.failingWrites = write -> false;
+        node.writes.clear();
+
+        node.start();
+
+        assertThat(node.writes).contains("write configuration.newest");
+    }
+
+    @Test
+    void corrupt_log_of_a_new_member_is_not_taken_for_an_empty_one() {
+        node.start();
+        node.crash();
+        givenDamage(3, false, false);
+
+        node.start();
+
+        assertThat(node.status().standing()).isEqualTo(Standing.IN_DOUBT);
+    }
+
     private Membership withLearner() {
         return new Membership(cluster.initial.voters(), List.of(Member.of(4, "member-4")));
     }

@@ -2,7 +2,10 @@ package io.fairlead.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.SnapshotMeta;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +84,31 @@ class SnapshotRequestTest {
         cluster.converge();
 
         assertThat(latest().lastIncluded().index()).isEqualTo(applied);
+    }
+
+    @Test
+    void snapshot_for_a_peer_is_taken_once_when_the_needed_index_is_applied() {
+        List<ApplierTask> tasks = new ArrayList<>();
+        Snapshots snapshots = new Snapshots(
+                1,
+                node.snapshotStore(),
+                1_000,
+                new SplitMix(1),
+                tasks::add,
+                cluster.time,
+                cluster.time,
+                cluster.time,
+                new ObsoleteSnapshotsTest.Unheard());
+
+        snapshots.need(10, 8);
+        snapshots.onApplied(9, 0);
+        assertThat(tasks).isEmpty();
+
+        snapshots.onApplied(10, 0);
+        assertThat(tasks).hasSize(1);
+
+        snapshots.need(10, 11);
+        assertThat(tasks).hasSize(1);
     }
 
     @Test
