@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.mvcc.MvccWriter;
 import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -84,6 +85,11 @@ class InterruptedWriteTest {
             assertThat(allKeys(store, 0)).isEqualTo(before);
             assertThat(store.store().keyCount()).isEqualTo(2);
             assertThat(store.store().hash()).isEqualTo(hash);
+            List<Event> events = new ArrayList<>();
+            store.store().changes(KeyRange.all(), 4, false, events::add);
+            assertThat(events).isEmpty();
+            assertThat(store.store().lastChange(List.of(KeyRange.between(key("l"), key("m")))))
+                    .isEqualTo(2);
             List<String> leased = new ArrayList<>();
             store.store().leaseKeys(LEASE, key -> leased.add(new String(key, StandardCharsets.US_ASCII)));
             assertThat(leased).containsExactly("leased");

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.lease.TimeToLive;
+import io.fairlead.kv.proto.CheckpointLeasesRequest;
+import io.fairlead.kv.proto.ExpireLeasesRequest;
+import io.fairlead.kv.proto.LeaseCheckpoint;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.raft.spi.Command;
@@ -76,6 +79,16 @@ class LeaseLeadershipTest {
                         .toList());
     }
 
+    private void checkpoint(long lease, long seconds) {
+        commit(
+                KvCommand.Kind.LEASE_CHECKPOINT,
+                List.of(CheckpointLeasesRequest.newBuilder()
+                        .setTerm(1)
+                        .addCheckpoints(
+                                LeaseCheckpoint.newBuilder().setID(lease).setRemainingTTL(seconds))
+                        .build()));
+    }
+
     private void elect(int member) {
         cluster.elect(member);
         cluster.pass(Duration.ZERO);
@@ -111,6 +124,7 @@ class LeaseLeadershipTest {
     @Test
     void idle_time_of_a_lease_that_is_not_loaded_yet_counts_from_the_election() {
         grant(1_002, 60);
+        checkpoint(1, 30);
         cluster.elect(1);
 
         CompletionStage<Long> left = keeper(1).ifIdle(1_002, 10_000, () -> {
@@ -118,6 +132,56 @@ class LeaseLeadershipTest {
         });
 
         assertThat(cluster.get(left)).isBetween(10_000L, 12_000L);
+    }
+
+    /** With one step per millisecond, the lease is loaded after its renewal and before its checkpoint is cleared. */
+    @Test
+    void renewal_of_a_lease_that_is_not_loaded_yet_is_not_undone_by_loading_it() {
+        grant(3_001, 60);
+        checkpoint(3_001, 2);
+        cluster.member(1).process.queueNanos = 1_000_000;
+        cluster.elect(1);
+
+        ByteBuffer response = cluster.get(keeper(1).answer(renewalOf(3_001)));
+
+        assertThat(response.getLong()).isEqualTo(60);
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(exists(3_001)).isTrue();
+    }
+
+    /** Keys of more than 2 MiB in total expire in parts. */
+    @Test
+    void new_leader_does_not_renew_a_lease_that_has_lost_some_of_its_keys() {
+        grant(1, 60);
+        commit(
+                KvCommand.Kind.PUT,
+                IntStream.range(0, 40)
+                        .mapToObj(i -> PutRequest.newBuilder()
+                                .setKey(bytes(i + "k".repeat(64 << 10)))
+                                .setLease(1)
+                                .build())
+                        .toList());
+        commit(
+                KvCommand.Kind.LEASE_EXPIRE,
+                List.of(ExpireLeasesRequest.newBuilder().setTerm(1).addIDs(1).build()));
+        assertThat(exists(1)).isTrue();
+        elect(1);
+
+        assertThat(cluster.get(keeper(1).renew(1))).isZero();
+
+        assertThat(exists(1)).isFalse();
+    }
+
+    @Test
+    void leader_without_a_quorum_does_not_acknowledge_a_renewal() {
+        grant(1, 60);
+        elect(1);
+        cluster.member(1).cutOff();
+
+        CompletionStage<ByteBuffer> renewal = keeper(1).answer(renewalOf(1));
+        cluster.pass(FakeCluster.REQUEST_TIMEOUT.plus(SECOND));
+
+        assertThat(renewal).isCompletedExceptionally();
     }
 
     /** One command stops after 200 keys. */

@@ -23,6 +23,9 @@ public final class VirtualTime implements Clock {
         private final List<Runnable> missed = new ArrayList<>();
         private boolean paused;
 
+        /** How long a task waits that is submitted without a delay. */
+        long queueNanos;
+
         void pause() {
             paused = true;
         }
@@ -53,7 +56,7 @@ public final class VirtualTime implements Clock {
 
         @Override
         public void execute(Runnable task) {
-            schedule(0, task);
+            schedule(machine.queueNanos, task);
         }
 
         @Override

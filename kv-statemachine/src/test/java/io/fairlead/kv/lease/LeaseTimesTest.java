@@ -190,7 +190,7 @@ class LeaseTimesTest {
         times.put(1, 30, 0, now);
         times.put(2, 30, 0, now + 20_000);
         for (int id = 3; id <= 6; id++) {
-            times.put(id, 30, 0, now + 1_000 * id);
+            times.put(id, 30, 0, now + 1_000L * id);
         }
         times.remove(3);
 

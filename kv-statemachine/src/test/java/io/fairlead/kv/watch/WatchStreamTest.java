@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.proto.RequestOp;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +108,51 @@ class WatchStreamTest {
         stream.create(new WatchSpec(KeyRange.between(A.from(), new byte[] {'c'}), 2, false, true, true, 400, false));
 
         assertThat(received()).containsExactly("created 0 at 4", "0: 2+a=1 at 2", "0: 3+a=2 3+b=2 at 4");
+    }
+
+    /** More than 1,000 previous values are read from disk, while the earlier event is still in memory. */
+    @Test
+    void event_before_a_large_deletion_with_previous_values_is_not_lost() {
+        store.txn(IntStream.range(0, 1_001)
+                .mapToObj(i -> put(putRequest("k" + i, "v")))
+                .toArray(RequestOp[]::new));
+        create(new WatchSpec(KeyRange.all(), 0, true, true, true, 0, false));
+
+        store.put("a", "1");
+        store.deleteAll("k", "l");
+
+        List<String> messages = received();
+        assertThat(messages).hasSize(2).startsWith("0: 3+a=1 at 3");
+        assertThat(messages.get(1).split(" "))
+                .filteredOn(word -> word.endsWith("(v)"))
+                .hasSize(1_001);
+    }
+
+    @Test
+    void no_revision_is_added_to_a_message_that_has_reached_the_size_limit() {
+        String half = "v".repeat((int) Limits.USUAL.messageBytes() / 2);
+        for (int i = 0; i < 3; i++) {
+            store.put("a", half);
+        }
+
+        stream.create(WatchSpec.of(A, 2));
+
+        assertThat(received())
+                .map(line -> line.replace(half, "v"))
+                .containsExactly("created 0 at 4", "0: 2+a=v 3+a=v at 3", "0: 4+a=v at 4");
+    }
+
+    @Test
+    void progress_includes_an_installed_snapshot_without_a_later_write(@TempDir Path other) throws IOException {
+        try (WatchedStore leader = new WatchedStore(other, new SeededWorkers(0), Limits.USUAL)) {
+            leader.put("b", "1");
+            store.restore(leader.snapshot(), leader.index());
+        }
+        create(WatchSpec.of(A, 0));
+
+        stream.requestProgress();
+
+        assertThat(received()).containsExactly("progress -1 at 2");
     }
 
     @Test
