@@ -44,7 +44,7 @@ class ReadsTest {
     /** Otherwise a member that is cut off would use more memory with every read. */
     @Test
     void read_that_timed_out_is_not_kept_for_the_next_leader() {
-        ReadFuture read = new ReadFuture(false);
+        ReadFuture read = new ReadFuture(false, () -> {});
         reads.add(read);
         reads.ask(server, 0);
         reads.expire(0, TIMEOUT - 1, Refusal::name);
