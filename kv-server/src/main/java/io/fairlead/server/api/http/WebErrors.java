@@ -85,7 +85,8 @@ public final class WebErrors {
             case LIMITED -> of(429, String.valueOf(failure.getMessage()));
             case TOO_LARGE -> of(413, "request too large: " + failure.getMessage());
             case NO_LEADER -> of(503, "the cluster has no leader");
-            default -> of(503, "the cluster did not respond in time: " + failure.getMessage());
+            case TIMED_OUT -> of(503, "the cluster did not respond in time: " + failure.getMessage());
+            default -> of(503, String.valueOf(failure.getMessage()));
         };
     }
 

@@ -30,6 +30,20 @@ class OutcomeHeadersTest {
     }
 
     @Test
+    void immediate_refusal_is_not_reported_as_a_timeout() throws IOException {
+        try (EmbeddedKv kv = EmbeddedKv.start()) {
+            Replica replica = kv.members().get(0).server().replica();
+            TestMember.routesOf(kv.members().get(0).server())
+                    .add("GET", "/config/refuse", request -> CompletableFuture.failedFuture(replica.incomplete()));
+
+            Answer refused = new HttpTester(kv.endpoints().get(0).getPort()).send("GET", "/config/refuse");
+
+            assertOutcome(refused, 503, "not-applied");
+            assertThat(refused.json().path("error").asText()).startsWith("this member has not caught up");
+        }
+    }
+
+    @Test
     void failure_of_a_later_step_is_safe_to_retry_only_if_no_step_has_changed_anything() throws IOException {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             Replica replica = kv.members().get(0).server().replica();
