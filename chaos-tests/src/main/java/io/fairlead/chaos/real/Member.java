@@ -82,6 +82,11 @@ public final class Member {
         return "127.0.0.1:" + zooKeeperPort;
     }
 
+    /** Turns self-preservation off from its next start on. */
+    public synchronized void disableSelfPreservation() {
+        options.add("--registry-self-preservation=false");
+    }
+
     /** Where its peers look for it. */
     public synchronized String peerUrl() {
         return url(advertisedPort);

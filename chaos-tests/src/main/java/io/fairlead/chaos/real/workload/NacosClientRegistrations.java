@@ -4,6 +4,7 @@ import com.alibaba.nacos.api.NacosFactory;
 import com.alibaba.nacos.api.PropertyKeyConst;
 import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingService;
+import io.fairlead.chaos.real.Cluster;
 import io.fairlead.chaos.real.Member;
 import io.fairlead.chaos.real.Session;
 import java.util.Properties;
@@ -26,6 +27,15 @@ final class NacosClientRegistrations extends ConnectedRegistrations {
 
     NacosClientRegistrations() {
         super(SERVICE);
+    }
+
+    /**
+     * The instances of a member that has failed must expire. Other workloads abandon so many instances that
+     * self-preservation would keep them for 10 minutes.
+     */
+    @Override
+    public void arrange(Cluster cluster) {
+        cluster.members().forEach(Member::disableSelfPreservation);
     }
 
     /** The client takes these settings only from the JVM. */
@@ -58,7 +68,12 @@ final class NacosClientRegistrations extends ConnectedRegistrations {
             properties.setProperty("nacos.remote.client.rpc.tls.provider", "JDK");
             properties.setProperty("nacos.remote.client.rpc.tls.trustCollectionChainPath", "file:" + tls.certificate());
         });
-        return new Client(NacosFactory.createNamingService(properties), Executors.newSingleThreadExecutor());
+        return new Client(create(properties), Executors.newSingleThreadExecutor());
+    }
+
+    /** Nacos' service loader is not thread-safe: a second thread can see its cache half filled. */
+    private static synchronized NamingService create(Properties properties) throws NacosException {
+        return NacosFactory.createNamingService(properties);
     }
 
     private record Client(NamingService naming, ExecutorService thread) implements Connection {
