@@ -6,6 +6,7 @@ import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.space.AutoCompaction;
 import io.fairlead.kv.space.Quota;
 import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
 import io.fairlead.server.AuditRules;
 import io.fairlead.server.AuthRules;
@@ -107,6 +108,9 @@ public record StoreServices(
                 consensus.workers(),
                 registry);
         startup.addBackgroundTask(backups::close);
+        Worker flushing = consensus.workers().start("periodic-flush");
+        startup.addBackgroundTask(flushing::close);
+        new PeriodicFlush(consensus.store(), flushing).start();
     }
 
     private static void registerLeaderHandler(ConsensusLayer consensus, LeaseKeeper leases) {
