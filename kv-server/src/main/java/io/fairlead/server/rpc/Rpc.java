@@ -2,6 +2,7 @@ package io.fairlead.server.rpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.RequestProto;
 import io.fairlead.server.replica.Caller;
@@ -61,8 +62,7 @@ public sealed interface Rpc {
             try {
                 method.call(caller, message, reply);
             } catch (RuntimeException e) {
-                LOG.error("internal error in a gRPC call; the client receives INTERNAL: method={}", name, e);
-                reply.fail(new RpcError(Code.INTERNAL, "internal error: " + e));
+                reply.fail(errorOf(name, e));
             }
         }
     }
@@ -132,8 +132,7 @@ public sealed interface Rpc {
         }
 
         private void failed(RuntimeException failure, Responses responses) {
-            LOG.error("internal error in a gRPC call; the client receives INTERNAL: method={}", name, failure);
-            responses.fail(new RpcError(Code.INTERNAL, "internal error: " + failure));
+            responses.fail(errorOf(name, failure));
         }
     }
 
@@ -154,5 +153,15 @@ public sealed interface Rpc {
 
     private static RpcError malformed(InvalidProtocolBufferException e) {
         return new RpcError(Code.INTERNAL, "grpc: failed to unmarshal the received message: " + e.getMessage());
+    }
+
+    /** The error for an exception that a method has thrown. Any method may find that the store was closed just now. */
+    private static RpcError errorOf(String method, RuntimeException thrown) {
+        if (thrown instanceof StoreClosedException) {
+            return new RpcError(Code.UNAVAILABLE, "etcdserver: server stopped");
+        }
+        LoggerFactory.getLogger(Rpc.class)
+                .error("internal error in a gRPC call; the client receives INTERNAL: method={}", method, thrown);
+        return new RpcError(Code.INTERNAL, "internal error: " + thrown);
     }
 }

@@ -24,7 +24,7 @@ public final class Views {
         while (true) {
             View view = current;
             if (view == null) {
-                throw new IllegalStateException("the store is closed");
+                throw new StoreClosedException();
             }
             if (view.tryRetain()) {
                 return view;

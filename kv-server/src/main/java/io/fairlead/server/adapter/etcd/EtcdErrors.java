@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.etcd;
 
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.NoTokenException;
 import io.fairlead.server.common.Failures;
@@ -67,6 +68,9 @@ final class EtcdErrors {
         }
         if (cause instanceof LimitExceededException exceeded) {
             return new RpcError(Code.RESOURCE_EXHAUSTED, exceeded.getMessage());
+        }
+        if (cause instanceof StoreClosedException) {
+            return STOPPED;
         }
         if (cause instanceof RejectedExecutionException) {
             return TOO_MANY_REQUESTS;

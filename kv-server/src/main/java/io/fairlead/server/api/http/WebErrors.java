@@ -1,6 +1,7 @@
 package io.fairlead.server.api.http;
 
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.common.Json;
@@ -47,6 +48,9 @@ public final class WebErrors {
         }
         if (cause instanceof ReplicaException known) {
             return unavailable(known);
+        }
+        if (cause instanceof StoreClosedException) {
+            return of(503, "this member is stopping; retry on another member");
         }
         if (cause instanceof RejectedExecutionException) {
             return of(503, "too many requests are in progress");

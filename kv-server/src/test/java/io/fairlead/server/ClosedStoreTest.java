@@ -1,0 +1,63 @@
+package io.fairlead.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.protobuf.ByteString;
+import io.fairlead.kv.proto.PutRequest;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.server.api.http.WebErrors;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.rpc.Code;
+import io.fairlead.server.rpc.LongMessage;
+import io.fairlead.server.rpc.Reply;
+import io.fairlead.server.rpc.Rpc;
+import io.fairlead.server.rpc.RpcError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Requests that reach a member between the end of its Raft group and the end of its process. */
+class ClosedStoreTest {
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+    @Test
+    void clients_are_told_to_use_another_member(@TempDir Path directory) throws IOException {
+        Server server = new OneMember(directory).server();
+        server.led().join();
+        server.kill();
+        RpcError stopped = new RpcError(Code.UNAVAILABLE, "etcdserver: server stopped");
+
+        PutRequest put = PutRequest.newBuilder().setKey(KEY).build();
+        RangeRequest range =
+                RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
+        assertThat(errorOf(server, "etcdserverpb.KV/Put", put.toByteArray())).isEqualTo(stopped);
+        assertThat(errorOf(server, "etcdserverpb.KV/Range", range.toByteArray()))
+                .isEqualTo(stopped);
+        assertThat(WebErrors.of(catchThrowable(server.replica()::revision)).status())
+                .isEqualTo(503);
+    }
+
+    private static RpcError errorOf(Server server, String method, byte[] request) {
+        CompletableFuture<RpcError> error = new CompletableFuture<>();
+        ((Rpc.UnaryRpc<?>) server.rpcs().find(method)).call(Caller.SERVER, request, 0, request.length, new Reply() {
+            @Override
+            public void send(byte[] response) {
+                error.complete(null);
+            }
+
+            @Override
+            public void send(LongMessage response) {
+                error.complete(null);
+            }
+
+            @Override
+            public void fail(RpcError failure) {
+                error.complete(failure);
+            }
+        });
+        return error.join();
+    }
+}
