@@ -22,10 +22,7 @@ public final class Teams {
     /** Creates the user root and enables authentication. */
     public static Teams enable(HttpTester http) {
         Teams open = new Teams(http, new String[0]).user("root");
-        // Grants need a feature level that a new cluster reaches shortly after its start.
-        AdapterSupport.eventually(() -> open.token("root", "root"));
         String[] root = bearer(open.token("operator", "root"));
-        open.call("DELETE", "/auth/v1/tokens/root", "");
         open.call("POST", "/v3/auth/enable", "{}");
         return new Teams(http, root);
     }

@@ -177,6 +177,7 @@ public final class EmbeddedKv implements AutoCloseable {
     private void startAll() {
         allAtOnce(EmbeddedMember::start);
         members.forEach(EmbeddedMember::awaitLeader); // All have started, so none blocks an election.
+        members.forEach(EmbeddedMember::awaitFeatureLevel);
     }
 
     /** Runs the action for each member on its own thread, because initial members wait for each other. */

@@ -1,5 +1,6 @@
 package io.fairlead.server.embedded;
 
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
@@ -121,6 +122,20 @@ public final class EmbeddedMember {
                 throw new StartException(
                         "member " + this + " found no leader within " + LEADER_TIMEOUT.toSeconds() + " s");
             }
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+    }
+
+    /**
+     * Waits until a new cluster has all features, which can take longer on a busy machine than requests wait for it. A cluster
+     * from a kept directory may never get them, if it has a member that was added but not started.
+     */
+    void awaitFeatureLevel() {
+        Replica replica = server().replica();
+        long begun = System.nanoTime();
+        while (replica.featureLevel() < FeatureLevel.SUPPORTED
+                && replica.revision() <= 1
+                && System.nanoTime() - begun < LEADER_TIMEOUT.toNanos()) {
             LockSupport.parkNanos(PAUSE.toNanos());
         }
     }

@@ -109,6 +109,7 @@ public final class Replica implements AutoCloseable {
             new IndexAllowance(Runtime.getRuntime().maxMemory());
     private final IndexAdmission indexAdmission;
     private final FloodGate writeThrottle;
+    private final NewClusterGate newClusterGate;
     private final ReplicaEnvironment environment;
     private final StaleReads staleReads =
             new StaleReads(this::nanoTime, () -> standing().hasLeader());
@@ -183,6 +184,7 @@ public final class Replica implements AutoCloseable {
         this.clock = clock;
         this.maxRequestBytes = maxRequestBytes;
         this.slowCalls = slowCalls;
+        this.newClusterGate = new NewClusterGate(this, store.currentRevision() <= 1);
     }
 
     /**
@@ -907,6 +909,15 @@ public final class Replica implements AutoCloseable {
     /** The cluster's {@link FeatureLevel}. Nothing of a higher level may be written: no command, field or rule. */
     public int featureLevel() {
         return members.featureLevel();
+    }
+
+    /**
+     * Waits briefly for a new cluster to raise its {@link #featureLevel}. To be called before a request that depends on the
+     * level is prepared. The stage never fails.
+     */
+    @Internal
+    public CompletionStage<?> awaitInitialFeatureLevel() {
+        return newClusterGate.pass();
     }
 
     /** The term in which this member is the leader; 0 if it is not the leader. */

@@ -24,6 +24,7 @@ import io.fairlead.server.replica.StaleReads;
 import io.fairlead.server.rpc.Tracer;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.ContextInternal;
@@ -102,7 +103,7 @@ final class HttpExchange {
                 if (reader.expectsBody() && "100-continue".equalsIgnoreCase(request.getHeader("expect"))) {
                     request.response().writeContinue();
                 }
-                step(() -> body, sent -> step(() -> reader.decode(sent), plain -> handle(plain, admitted)));
+                step(() -> body, sent -> step(() -> reader.decode(sent), plain -> handleWhenReady(plain, admitted)));
             });
         });
     }
@@ -152,6 +153,16 @@ final class HttpExchange {
         return caller.token().isEmpty()
                 && (query.get("username") != null
                         || (HttpBodyReader.announcedLength(request) != 0 && (type == null || type.contains("form"))));
+    }
+
+    private void handleWhenReady(byte[] body, int maxBytes) {
+        if (request.method() == HttpMethod.GET || staleReader != null) {
+            handle(body, maxBytes);
+        } else {
+            step(
+                    () -> dispatcher.replica().awaitInitialFeatureLevel().thenApply(any -> body),
+                    same -> handle(same, maxBytes));
+        }
     }
 
     private void handle(byte[] body, int maxBytes) {

@@ -214,8 +214,7 @@ class TeamsTest {
         call("POST", "/v3/auth/user/add", Map.of("name", "root", "options", Map.of("no_password", true)));
         call("POST", "/v3/auth/role/add", Map.of("name", "root"));
         call("POST", "/v3/auth/user/grant", Map.of("user", "root", "role", "root"));
-        // Tokens need a feature level that a new cluster reaches shortly after its start.
-        String root = await().ignoreExceptions().until(() -> tokenOf("root"), token -> !token.isEmpty());
+        String root = tokenOf("root");
         call("POST", "/v3/auth/enable", Map.of());
         operator = operator.mutate()
                 .defaultHeader("Authorization", "Bearer " + root)

@@ -57,10 +57,7 @@ public final class ConsulModule implements AdapterModule {
     public void start(AdapterContext context) {
         ConsulRules rules = context.config().clients().consul();
         context.routes().claimWithErrors(ConsulRoutes.ROOT, WebResponse::text);
-        ConsulRouter routes = new ConsulRouter(
-                context.routes(),
-                Datacenter.name(context.options()),
-                new NewClusterGate(context.replica(), context.worker()));
+        ConsulRouter routes = new ConsulRouter(context.routes(), Datacenter.name(context.options()));
         ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
         consul.addTo(routes);
         consul.startInvalidatingSessions();

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class ConsulRouter {
     private final WebRoutes routes;
     private final String datacenter;
-    private final NewClusterGate gate;
     private final @Nullable Supplier<CompletionStage<?>> consequences;
 
     /** Handles a request that has a JSON body. */
@@ -28,24 +27,19 @@ final class ConsulRouter {
         CompletionStage<WebResponse> handle(WebRequest request, JsonBody body);
     }
 
-    ConsulRouter(WebRoutes table, String datacenter, NewClusterGate gate) {
-        this(table.with(ConsulResponses.POLICY), datacenter, gate, null);
+    ConsulRouter(WebRoutes table, String datacenter) {
+        this(table.with(ConsulResponses.POLICY), datacenter, null);
     }
 
-    private ConsulRouter(
-            WebRoutes routes,
-            String datacenter,
-            NewClusterGate gate,
-            @Nullable Supplier<CompletionStage<?>> consequences) {
+    private ConsulRouter(WebRoutes routes, String datacenter, @Nullable Supplier<CompletionStage<?>> consequences) {
         this.routes = routes;
         this.consequences = consequences;
         this.datacenter = datacenter;
-        this.gate = gate;
     }
 
     /** Returns a router whose writes are answered only after their consequences have taken effect. */
     ConsulRouter awaiting(Supplier<CompletionStage<?>> newConsequences) {
-        return new ConsulRouter(routes, datacenter, gate, newConsequences);
+        return new ConsulRouter(routes, datacenter, newConsequences);
     }
 
     String datacenter() {
@@ -69,7 +63,7 @@ final class ConsulRouter {
                 UnsupportedInput.check(request, refused);
                 requireLocal(path, request.query().find("dc").orElse(""));
                 requireLocal(path, request.query().find("datacenter").orElse(""));
-                response = method.equals("GET") ? handler.handle(request) : gate.pass(() -> handler.handle(request));
+                response = handler.handle(request);
                 if (awaited != null) {
                     response = response.thenCompose(done -> awaited.get().thenApply(any -> done));
                 }

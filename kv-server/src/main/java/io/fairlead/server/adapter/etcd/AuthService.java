@@ -335,7 +335,8 @@ final class AuthService {
         }
         responder.sendResult(
                 replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> true)
-                        .thenCompose(authorized -> authenticator.hashPassword(caller, password))
+                        .thenCompose(authorized -> replica.awaitInitialFeatureLevel())
+                        .thenCompose(settled -> authenticator.hashPassword(caller, password))
                         .thenCompose(hashed -> replica.write(
                                 caller,
                                 KvCommand.Kind.AUTH,

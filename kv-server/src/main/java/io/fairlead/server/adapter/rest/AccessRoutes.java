@@ -289,7 +289,7 @@ final class AccessRoutes {
                             new WebException(404, "the role has no grant of exactly this resource");
                         case USER_NOT_FOUND -> new WebException(404, ifUserNotFound);
                         case USER_EXISTS -> new WebException(409, "a token or user with this name already exists");
-                        // A new cluster reaches the feature level a moment after its start.
+                        // The feature level rises when all members have started with this release.
                         case NOT_CAPABLE -> new WebException(503, String.valueOf(refused.getMessage()));
                         default -> refused;
                     });

@@ -3,7 +3,6 @@ package io.fairlead.server.adapter.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,9 +56,6 @@ final class Fleet implements AutoCloseable {
             exchange.close();
         });
         health.start();
-        // Checks with output and canary releases need a feature level that a cluster reaches shortly after its start.
-        AdapterSupport.eventually(() -> send("POST", "/auth/v1/tokens", "{'name':'ready','role':'root'}"));
-        send("DELETE", "/auth/v1/tokens/ready", "");
 
         add(SERVICES, own("prod"));
         add(SERVICES.subList(0, 12), own("staging"));

@@ -1,0 +1,75 @@
+package io.fairlead.server.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.kv.FeatureLevel;
+import io.fairlead.server.FreePort;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.Server;
+import io.fairlead.server.Settings;
+import io.fairlead.server.auth.SaslSecrets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Requests that arrive before a new cluster has raised its feature level. */
+@Timeout(120)
+class NewClusterGateTest {
+    @TempDir
+    Path directory;
+
+    private final List<Integer> clientPorts = List.of(FreePort.next(), FreePort.next());
+    private final List<Integer> peerPorts = List.of(FreePort.next(), FreePort.next());
+    private final HttpTester http = new HttpTester(clientPorts.get(0));
+
+    private Server start(int member, int electionTimeoutMillis) {
+        String cluster = IntStream.range(0, 2)
+                .mapToObj(i -> "n" + i + "=http://127.0.0.1:" + peerPorts.get(i))
+                .collect(Collectors.joining(","));
+        return Server.start(Settings.parse(
+                "--name=n" + member,
+                "--data-dir=" + directory.resolve("n" + member),
+                "--listen-client-urls=http://127.0.0.1:" + clientPorts.get(member),
+                "--advertise-client-urls=http://127.0.0.1:" + clientPorts.get(member),
+                "--listen-peer-urls=http://127.0.0.1:" + peerPorts.get(member),
+                "--initial-advertise-peer-urls=http://127.0.0.1:" + peerPorts.get(member),
+                "--initial-cluster=" + cluster,
+                "--zookeeper-port=" + FreePort.next(),
+                "--bcrypt-cost=4",
+                "--heartbeat-interval=100",
+                "--election-timeout=" + electionTimeoutMillis));
+    }
+
+    private CompletableFuture<HttpTester.Answer> post(String path, String body) {
+        return CompletableFuture.supplyAsync(() -> http.send("POST", path, body), task -> new Thread(task).start());
+    }
+
+    @Test
+    void requests_before_the_first_election_get_all_features() {
+        // With this election timeout, requests wait long enough for the second member to start.
+        try (Server first = start(0, 3000)) {
+            var user = post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+            var token = post("/auth/v1/tokens", "{\"name\":\"deploy\",\"role\":\"root\"}");
+            try (Server second = start(1, 3000)) {
+                assertThat(user.join().status()).isEqualTo(200);
+                assertThat(token.join().status()).as(token.join().body()).isBetween(200, 201);
+                assertThat(SaslSecrets.of(first.replica().accounts().user("root")))
+                        .isPresent();
+                assertThat(second.led()).isDone();
+            }
+        }
+    }
+
+    @Test
+    void without_a_leader_a_request_fails_as_usual() {
+        try (Server first = start(0, 500)) {
+            assertThat(http.send("PUT", "/v1/kv/a", "1").body()).contains("No cluster leader");
+            assertThat(first.replica().featureLevel()).isEqualTo(FeatureLevel.INITIAL);
+        }
+    }
+}
