@@ -1,5 +1,6 @@
 package io.fairlead.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -42,7 +43,8 @@ class ClosedStoreTest {
 
     private static RpcError errorOf(Server server, String method, byte[] request) {
         CompletableFuture<RpcError> error = new CompletableFuture<>();
-        ((Rpc.UnaryRpc<?>) server.rpcs().find(method)).call(Caller.SERVER, request, 0, request.length, new Reply() {
+        var rpc = (Rpc.UnaryRpc<?>) requireNonNull(server.rpcs().find(method));
+        rpc.call(Caller.SERVER, request, 0, request.length, new Reply() {
             @Override
             public void send(byte[] response) {
                 error.complete(null);

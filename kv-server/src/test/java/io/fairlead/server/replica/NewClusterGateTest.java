@@ -1,5 +1,6 @@
 package io.fairlead.server.replica;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.FeatureLevel;
@@ -58,7 +59,8 @@ class NewClusterGateTest {
             try (Server second = start(1, 3000)) {
                 assertThat(user.join().status()).isEqualTo(200);
                 assertThat(token.join().status()).as(token.join().body()).isBetween(200, 201);
-                assertThat(SaslSecrets.of(first.replica().accounts().user("root")))
+                assertThat(SaslSecrets.of(
+                                requireNonNull(first.replica().accounts().user("root"))))
                         .isPresent();
                 assertThat(second.led()).isDone();
             }
