@@ -3,7 +3,10 @@ package io.fairlead.chaos.cluster;
 import io.fairlead.chaos.invariant.ConfigurationMatchesLog;
 import io.fairlead.chaos.invariant.Invariants;
 import io.fairlead.chaos.invariant.LeaseIsPromised;
+import io.fairlead.chaos.invariant.OnlyVotersLead;
 import io.fairlead.chaos.invariant.ReadIdsAreUnique;
+import io.fairlead.chaos.invariant.ReadsAreConfirmed;
+import io.fairlead.chaos.invariant.UsedIsDurable;
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.sim.Scheduler;
 import io.fairlead.chaos.sim.SimNetwork;
@@ -106,6 +109,9 @@ public final class SimCluster<R> {
         Invariants invariants = new Invariants(members);
         invariants.add(new LeaseIsPromised(config.electionTimeout().toNanos()));
         invariants.add(new ReadIdsAreUnique());
+        invariants.add(new ReadsAreConfirmed());
+        invariants.add(new UsedIsDurable());
+        invariants.add(new OnlyVotersLead());
         invariants.add(new ConfigurationMatchesLog(invariants.logs()));
         checks.put(CLUSTER, invariants);
         network.onEverySend((message, group) -> {

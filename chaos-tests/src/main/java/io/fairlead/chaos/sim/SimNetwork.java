@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class SimNetwork {
     private final LinkFaults[][] links = new LinkFaults[MAX_MEMBERS + 1][MAX_MEMBERS + 1];
     private final List<ObjLongConsumer<RaftMessage>> sendObservers = new ArrayList<>();
     private final NetworkCounts counts = new NetworkCounts();
+    private Predicate<RaftMessage> interceptor = message -> false;
     private boolean replaying = true;
 
     /** A network on this scheduler's time, with a stream of randomness of its own. */
@@ -55,6 +57,16 @@ public final class SimNetwork {
     /** Called with every message, and its group, at the moment it is sent; with each part of a bundle on its own. */
     public void onEverySend(ObjLongConsumer<RaftMessage> observer) {
         sendObservers.add(observer);
+    }
+
+    /** From now on, a message for which {@code takes} returns true is not delivered, except by {@link #deliverNow}. */
+    public void intercept(Predicate<RaftMessage> takes) {
+        interceptor = takes;
+    }
+
+    /** Delivers a message that was intercepted, or a copy of one, unless its link is blocked. */
+    public void deliverNow(long groupId, RaftMessage message) {
+        deliver((int) message.to(), groupId, message, link(message.from(), message.to()), scheduler.now(), "gets late");
     }
 
     /** How messages from one member to another fare. */
@@ -117,7 +129,7 @@ public final class SimNetwork {
         }
         boolean kindDropped = link.droppedKind != null && link.droppedKind.isInstance(message);
         boolean full = link.capacity > 0 && link.underWay >= link.capacity && random.chance(0.8);
-        if (kindDropped || full || random.chance(link.loss)) {
+        if (kindDropped || full || interceptor.test(message) || random.chance(link.loss)) {
             counts.lost++;
             trace.add(from, "lost", message);
             return;

@@ -1,12 +1,13 @@
 package io.fairlead.chaos.cluster;
 
+import static io.fairlead.chaos.cluster.ScriptedCluster.MILLIS;
+import static io.fairlead.chaos.cluster.ScriptedCluster.groupOf;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
-import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /**
@@ -26,7 +26,6 @@ import java.util.stream.LongStream;
  * isolated leader has appended more entries than its successor. Random fault plans rarely produce these sequences.
  */
 public final class CompactionSimulation {
-    private static final long MILLIS = 1_000_000;
     private static final int ROUNDS = 3;
 
     /** The applier asks a persistent state machine for its durable index after this many entries. */
@@ -35,6 +34,7 @@ public final class CompactionSimulation {
     private final Randomness random;
     private final boolean persistent;
     private final SimCluster<Long> cluster;
+    private final ScriptedCluster script;
     private final Map<Long, Counter> counters = new HashMap<>();
     private long crashesAtSnapshot;
 
@@ -51,6 +51,7 @@ public final class CompactionSimulation {
                 .stopsWhenRemoved(false)
                 .build();
         cluster = new SimCluster<>(seed, config, 3, 1, 0.0001, this::openCounter);
+        script = new ScriptedCluster(cluster, member -> requireNonNull(counters.get(member)).count);
         cluster.checks().onEverySnapshot((member, snapshot) -> {
             if (member.id() == crashesAtSnapshot) {
                 crashesAtSnapshot = 0;
@@ -73,47 +74,40 @@ public final class CompactionSimulation {
             changeMembershipAndCompact(round % 2 == 0);
             replaceLongLogBySnapshot();
         }
-        awaitEqualMembers();
+        script.awaitEqualMembers();
     }
 
     private void changeMembershipAndCompact(boolean withLearner) {
         List<Member> voters =
                 LongStream.rangeClosed(1, 3).mapToObj(SimCluster::memberOf).toList();
         List<Member> learners = withLearner ? List.of(SimCluster.memberOf(4)) : List.of();
-        var unused = groupOf(awaitLeader()).changeMembership(new Membership(voters, learners), -1);
-        pass(100 * MILLIS);
+        var unused = groupOf(script.awaitLeader()).changeMembership(new Membership(voters, learners), -1);
+        script.pass(100 * MILLIS);
 
         DiskFaults victim = cluster.member(random.between(1, 3)).diskFaults();
         for (int written = 0; written < (persistent ? DURABLE_CHECK + 100 : 300); written += 100) {
             victim.crashAtName = written == 0 ? 0 : random.unit() * 0.3;
-            write(awaitLeader(), 100);
+            write(script.awaitLeader(), 100);
         }
         victim.heal();
     }
 
     private void replaceLongLogBySnapshot() {
-        awaitEqualMembers();
-        SimMember<Long> old = awaitLeader();
-        setIsolated(old, true);
+        script.awaitEqualMembers();
+        SimMember<Long> old = script.awaitLeader();
+        script.setIsolated(old, true);
         write(old, random.between(300, 700));
         old.crash("its clients must not retry");
-        SimMember<Long> next = awaitLeader();
+        SimMember<Long> next = script.awaitLeader();
         for (int batch = 0; batch < 4; batch++) {
             write(next, random.between(50, 100));
         }
-        var unused = groupOf(awaitLeader()).takeSnapshot();
-        pass(500 * MILLIS);
+        var unused = groupOf(script.awaitLeader()).takeSnapshot();
+        script.pass(500 * MILLIS);
 
         crashesAtSnapshot = old.id();
-        setIsolated(old, false);
-        pass(500 * MILLIS);
-    }
-
-    private void setIsolated(SimMember<Long> member, boolean isolated) {
-        for (long other : cluster.members().keySet()) {
-            cluster.network().link(member.id(), other).blocked = isolated;
-            cluster.network().link(other, member.id()).blocked = isolated;
-        }
+        script.setIsolated(old, false);
+        script.pass(500 * MILLIS);
     }
 
     private void write(SimMember<Long> member, int count) {
@@ -121,62 +115,7 @@ public final class CompactionSimulation {
         for (int i = 0; group != null && i < count; i++) {
             var unused = group.propose(ByteBuffer.allocate(Long.BYTES));
         }
-        pass(30 * MILLIS);
-    }
-
-    private static RaftGroup<Long> groupOf(SimMember<Long> member) {
-        return requireNonNull(member.group());
-    }
-
-    private SimMember<Long> awaitLeader() {
-        await(
-                "L1 a leader is elected",
-                () -> cluster.leader()
-                        .map(SimMember::server)
-                        .filter(RaftServer::isReady)
-                        .isPresent());
-        return cluster.leader().orElseThrow();
-    }
-
-    private void awaitEqualMembers() {
-        await("L3 all members have the same", this::allAreEqual);
-    }
-
-    private boolean allAreEqual() {
-        SimMember<Long> leader = cluster.leader().orElse(null);
-        RaftServer leading = leader == null ? null : leader.server();
-        return leader != null
-                && leading != null
-                && leading.configuration().members().stream().allMatch(member -> {
-                    RaftServer server = cluster.member(member.id()).server();
-                    return server != null
-                            && server.appliedIndex() == leading.lastIndex()
-                            && countOf(member.id()) == countOf(leader.id());
-                });
-    }
-
-    private long countOf(long member) {
-        return requireNonNull(counters.get(member)).count;
-    }
-
-    private void await(String rule, BooleanSupplier condition) {
-        for (int steps = 0; !condition.getAsBoolean(); steps++) {
-            if (steps == 2_000) {
-                throw new AssertionError(rule + ": " + cluster.status());
-            }
-            pass(10 * MILLIS);
-        }
-    }
-
-    /** Restarts the members that have crashed, and lets time pass. */
-    private void pass(long nanos) {
-        for (long left = nanos; left > 0; left -= 10 * MILLIS) {
-            cluster.startAll();
-            if (!cluster.runUntil(cluster.scheduler().now() + 10 * MILLIS)) {
-                Throwable failure = cluster.failure().orElseThrow();
-                throw new AssertionError(failure.getMessage(), failure);
-            }
-        }
+        script.pass(30 * MILLIS);
     }
 
     private Counter openCounter(long member) {

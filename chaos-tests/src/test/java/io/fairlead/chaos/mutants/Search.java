@@ -16,7 +16,9 @@ final class Search {
             DisasterHunt.PROFILE,
             new DisasterHunt(),
             CompactionHunt.PROFILE,
-            new CompactionHunt());
+            new CompactionHunt(),
+            SequenceHunt.PROFILE,
+            new SequenceHunt());
 
     private final Bug bug;
     private final LongFunction<String> simulator;

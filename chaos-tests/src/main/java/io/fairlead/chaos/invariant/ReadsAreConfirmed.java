@@ -1,0 +1,72 @@
+package io.fairlead.chaos.invariant;
+
+import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.message.AppendEntriesReply;
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.HeartbeatReply;
+import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.ReadIndexReply;
+import io.fairlead.raft.message.ReadIndexRequest;
+import io.fairlead.raft.message.Refusal;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Without a lease, a leader answers a ReadIndex request only when a quorum has responded to it after the request was
+ * sent (dissertation §6.4). This finds an early answer even if no other leader exists.
+ */
+public final class ReadsAreConfirmed extends Invariant implements Invariant.SeesMessages {
+    /** When each member sent its requests, by their IDs. Time is counted in messages. */
+    private final PerMember<Map<Long, Long>> requests = new PerMember<>(HashMap::new);
+
+    /** When each leader last got a response from each follower. */
+    private final PerMember<PerMember<long[]>> responses = new PerMember<>(() -> new PerMember<>(() -> new long[1]));
+
+    private long time;
+
+    /** Creates the invariant for one group. */
+    public ReadsAreConfirmed() {
+        super("I23", "a quorum confirms a read after it has started");
+    }
+
+    @Override
+    public void onSend(MemberView from, RaftMessage message) {
+        time++;
+        if (message instanceof HeartbeatReply || message instanceof AppendEntriesReply) {
+            responses.of(message.to()).of(from.id())[0] = time;
+        } else if (message instanceof ReadIndexRequest request) {
+            requests.of(from.id()).put(request.requestId(), time);
+        } else if (message instanceof ReadIndexReply reply && reply.refusal() == Refusal.NONE) {
+            check(from, reply);
+        }
+    }
+
+    private void check(MemberView leader, ReadIndexReply reply) {
+        RaftServer server = leader.server();
+        Long requestedAt = requests.of(reply.to()).remove(reply.requestId());
+        if (server == null || !server.leads() || requestedAt == null) {
+            return;
+        }
+        // The configuration may have changed in the step that has sent the answer.
+        Configuration previous =
+                server.configurationAt(server.configurationId().index() - 1).configuration();
+        if (!allows(server.configuration(), leader.id(), requestedAt) && !allows(previous, leader.id(), requestedAt)) {
+            throw violation("member " + leader.id() + " sends " + reply + " without a new response from a quorum");
+        }
+    }
+
+    private boolean allows(Configuration configuration, long leader, long requestedAt) {
+        return configuration.leaderLease()
+                || (!configuration.voters().isEmpty()
+                        && hasResponded(configuration.voters(), leader, requestedAt)
+                        && hasResponded(configuration.outgoingVoters(), leader, requestedAt));
+    }
+
+    private boolean hasResponded(Set<Long> voters, long leader, long requestedAt) {
+        long count = voters.stream()
+                .filter(voter -> voter == leader || responses.of(leader).of(voter)[0] > requestedAt)
+                .count();
+        return voters.isEmpty() || count > voters.size() / 2;
+    }
+}

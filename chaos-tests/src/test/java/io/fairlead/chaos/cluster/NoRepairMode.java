@@ -1,0 +1,20 @@
+package io.fairlead.chaos.cluster;
+
+import io.fairlead.chaos.invariant.Invariant;
+import io.fairlead.chaos.invariant.MemberView;
+import io.fairlead.raft.core.RaftServer;
+
+/** For runs without data loss. Repair mode would otherwise hide a bug that loses synced data in a crash. */
+final class NoRepairMode extends Invariant implements Invariant.SeesStarts {
+    NoRepairMode() {
+        super("I24", "a crash alone needs no repair");
+    }
+
+    @Override
+    public void onStarted(MemberView member) {
+        RaftServer server = member.server();
+        if (server != null && server.standing().hasLost()) {
+            throw violation("member " + member.id() + " starts as " + server.standing());
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.fairlead.chaos.cluster;
+
+import io.fairlead.raft.spi.Command;
+import io.fairlead.raft.spi.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.function.Consumer;
+
+/** Records the number with which each command starts, and reports one that is applied twice. */
+final class OnceMachine implements StateMachine<Long> {
+    private final Consumer<AssertionError> violations;
+    private BitSet applied = new BitSet();
+
+    OnceMachine(Consumer<AssertionError> violations) {
+        this.violations = violations;
+    }
+
+    BitSet applied() {
+        return applied;
+    }
+
+    @Override
+    public Long apply(Command command) {
+        ByteBuffer payload = command.payload();
+        int number = payload.getChar(payload.position());
+        if (applied.get(number)) {
+            violations.accept(new AssertionError("I15 exactly once: command " + number + " is applied twice"));
+        }
+        applied.set(number);
+        return command.index();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        byte[] state = applied.toByteArray();
+        return out -> out.write(state);
+    }
+
+    @Override
+    public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
+        applied = BitSet.valueOf(snapshot.readAllBytes());
+    }
+}

@@ -1,0 +1,324 @@
+package io.fairlead.chaos.cluster;
+
+import static io.fairlead.chaos.cluster.ScriptedCluster.MILLIS;
+import static io.fairlead.chaos.cluster.ScriptedCluster.groupOf;
+import static java.util.Objects.requireNonNull;
+
+import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.chaos.sim.SimNetwork;
+import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.core.RaftServer;
+import io.fairlead.raft.message.AppendEntries;
+import io.fairlead.raft.message.AppendEntriesReply;
+import io.fairlead.raft.message.FetchSnapshotChunk;
+import io.fairlead.raft.message.ForwardProposals;
+import io.fairlead.raft.message.ForwardProposalsReply;
+import io.fairlead.raft.message.InstallSnapshot;
+import io.fairlead.raft.message.Member;
+import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.RequestVote;
+import io.fairlead.raft.message.RequestVoteReply;
+import io.fairlead.raft.message.SnapshotChunk;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * Brings a cluster into situations that random fault plans rarely or never produce, by withholding chosen messages. The
+ * seed selects one sequence, and determines its timing and sizes. No data is lost, so no member may enter repair mode.
+ */
+public final class RareSequenceSimulation {
+    private static final List<Consumer<RareSequenceSimulation>> SEQUENCES = List.of(
+            RareSequenceSimulation::votesArriveInALaterTerm,
+            RareSequenceSimulation::acknowledgmentsArriveInALaterTerm,
+            RareSequenceSimulation::theHalvesOfAJointConfigurationAreSeparated,
+            RareSequenceSimulation::aLearnerLosesItsLeader,
+            RareSequenceSimulation::theOnlyVoterRestarts,
+            RareSequenceSimulation::entriesAreReplacedDuringTheirSync,
+            RareSequenceSimulation::aSnapshotIsOfferedForEntriesThatAreThere,
+            RareSequenceSimulation::aMemberWithPendingProposalsNeedsASnapshot,
+            RareSequenceSimulation::membersCrashDuringLargeWrites,
+            RareSequenceSimulation::allSegmentsWithTheHardStateAreCompacted,
+            RareSequenceSimulation::aForwardedProposalArrivesAgainAfterARestart);
+
+    static final int COUNT = SEQUENCES.size();
+
+    /** Most of a segment. */
+    private static final int LARGE = 3_000;
+
+    private final Randomness random;
+    private final SimCluster<Long> cluster;
+    private final SimNetwork network;
+    private final ScriptedCluster script;
+    private final Map<Long, OnceMachine> machines = new HashMap<>();
+    private final List<RaftMessage> withheld = new ArrayList<>();
+    private final SimMember<Long> leader;
+    private final SimMember<Long> follower;
+    private final SimMember<Long> third;
+    private char commands;
+
+    private RareSequenceSimulation(long seed) {
+        random = Randomness.of(seed, "sequence");
+        RaftConfig config = RaftConfig.builder()
+                .electionTimeout(Duration.ofMillis(150))
+                .heartbeatInterval(Duration.ofMillis(30))
+                .segmentBytes(4096)
+                .retainedEntries(0)
+                .retainedBytes(0)
+                .loopWaitsForDisk(random.chance(0.3))
+                .stopsWhenRemoved(false)
+                .build();
+        cluster = new SimCluster<>(seed, config, 3, 3, 0.0001, this::openMachine);
+        network = cluster.network();
+        script = new ScriptedCluster(
+                cluster, id -> requireNonNull(machines.get(id)).applied());
+        cluster.checks().add(new NoRepairMode());
+        write(script.awaitLeader(), random.between(1, 5), 100);
+        script.pass(600 * MILLIS); // The leadership may move to a member with a higher priority.
+        script.awaitEqualMembers();
+        leader = script.awaitLeader();
+        follower = cluster.member(leader.id() % 3 + 1);
+        third = cluster.member(follower.id() % 3 + 1);
+    }
+
+    /** Runs a seed. Throws an {@link AssertionError} if an invariant is violated. */
+    public static void run(long seed) {
+        RareSequenceSimulation simulation = new RareSequenceSimulation(seed);
+        SEQUENCES.get(Math.floorMod(seed, COUNT)).accept(simulation);
+        simulation.heal();
+        simulation.write(simulation.script.awaitLeader(), 2, 100);
+        simulation.script.pass(500 * MILLIS);
+        simulation.script.awaitEqualMembers();
+    }
+
+    private void votesArriveInALaterTerm() {
+        long term = serverOf(leader).term() + 1;
+        network.intercept(message -> message instanceof RequestVote request
+                ? request.term() > term
+                : message instanceof RequestVoteReply && withheld.add(message));
+        leader.crash("an election is needed");
+        for (int step = 0; step < 150; step++) {
+            script.pass(10 * MILLIS);
+            withheld.stream()
+                    .filter(vote -> serverOf(cluster.member(vote.to())).term() > term)
+                    .forEach(this::deliver);
+        }
+    }
+
+    private void acknowledgmentsArriveInALaterTerm() {
+        long term = serverOf(leader).term();
+        network.intercept(message -> message instanceof AppendEntries request
+                ? request.to() == follower.id() && request.term() > term
+                : message instanceof AppendEntriesReply && message.from() == follower.id() && withheld.add(message));
+        write(leader, random.between(1, 5), 100);
+        transferLeadershipTo(third);
+        transferLeadershipTo(leader);
+        withheld.forEach(this::deliver);
+        script.pass(100 * MILLIS);
+    }
+
+    private void theHalvesOfAJointConfigurationAreSeparated() {
+        // All members get the joint configuration, but it is never committed.
+        network.intercept(message -> {
+            RaftServer sender = serverOf(cluster.member(message.from()));
+            boolean crosses = (message.from() <= 3) != (message.to() <= 3) && !(message instanceof AppendEntries);
+            return sender.configuration().isJoint() && (crosses || message instanceof AppendEntriesReply);
+        });
+        changeMembership(members(4, 6), List.of());
+        script.pass(1000 * MILLIS);
+    }
+
+    private void aLearnerLosesItsLeader() {
+        changeMembership(members(1, 3), members(4, 4));
+        network.intercept(message -> message.to() == 4);
+        script.pass(700 * MILLIS);
+    }
+
+    private void theOnlyVoterRestarts() {
+        changeMembership(members(follower.id(), follower.id()), List.of());
+        follower.crash("it must elect itself");
+        follower.diskFaults().meanExtraLatency = 20 * MILLIS;
+        script.pass(500 * MILLIS);
+    }
+
+    /** The log writer sends acknowledgments before it reports the sync, so the next leader's entries arrive in between. */
+    private void entriesAreReplacedDuringTheirSync() {
+        long term = serverOf(leader).term();
+        long syncTime = cluster.scheduler().now() + 1000 * MILLIS;
+        leader.diskFaults().stickUntil(syncTime);
+        follower.diskFaults().stickUntil(syncTime);
+        network.intercept(message -> message.to() == third.id());
+        write(leader, 1, 100);
+        leader.crash("only the follower must have the entry");
+        leader.diskFaults().heal();
+        network.intercept(message -> {
+            if (message instanceof AppendEntries && message.to() == follower.id()) {
+                withheld.add(message);
+            } else if (message instanceof AppendEntriesReply reply && reply.term() == term) {
+                withheld.forEach(this::deliver);
+            }
+            return message.from() == follower.id() || message.to() == follower.id();
+        });
+        script.pass(1100 * MILLIS);
+    }
+
+    private void aSnapshotIsOfferedForEntriesThatAreThere() {
+        network.intercept(message -> message.from() == follower.id());
+        write(leader, random.between(3, 6), LARGE);
+        takeSnapshots();
+        network.reset(leader.id(), follower.id());
+        script.pass(50 * MILLIS);
+        Map<Long, Boolean> isNeeded = new HashMap<>();
+        network.intercept(message -> {
+            if (message instanceof InstallSnapshot offer) {
+                var last = offer.snapshot().lastIncluded();
+                isNeeded.putIfAbsent(offer.snapshot().id(), serverOf(follower).termAt(last.index()) != last.term());
+            } else if (message instanceof FetchSnapshotChunk fetch
+                    && !isNeeded.getOrDefault(fetch.snapshotId(), true)) {
+                cluster.failed(new AssertionError("I25 a snapshot is fetched only for missing entries"));
+            }
+            return false;
+        });
+        script.pass(200 * MILLIS);
+    }
+
+    private void aMemberWithPendingProposalsNeedsASnapshot() {
+        network.intercept(message -> message.to() == follower.id());
+        write(follower, 2, 100);
+        transferLeadershipTo(third);
+        write(script.awaitLeader(), random.between(3, 6), LARGE);
+        takeSnapshots();
+        if (random.chance(0.5)) {
+            cluster.checks().onEverySnapshot((member, snapshot) -> {
+                if (member == follower && follower.life() == 1) {
+                    cluster.scheduler()
+                            .after(random.logUniform(1, MILLIS), member.id(), () -> follower.crash("at a snapshot"));
+                }
+            });
+        }
+        network.intercept(message -> message instanceof SnapshotChunk chunk && random.chance(0.5) && corrupt(chunk));
+        script.pass(500 * MILLIS);
+    }
+
+    private boolean corrupt(SnapshotChunk chunk) {
+        byte[] data = new byte[chunk.data().remaining()];
+        chunk.data().duplicate().get(data);
+        if (data.length == 0) {
+            return false;
+        }
+        data[random.between(0, data.length - 1)] ^= 1;
+        SnapshotChunk corrupt = new SnapshotChunk(
+                chunk.from(), chunk.to(), chunk.snapshotId(), chunk.offset(), ByteBuffer.wrap(data), chunk.crc32c());
+        cluster.scheduler().after(MILLIS, chunk.to(), () -> deliver(corrupt));
+        return true;
+    }
+
+    private void membersCrashDuringLargeWrites() {
+        for (int round = 0; round < 12; round++) {
+            DiskFaults victim = cluster.member(random.between(1, 3)).diskFaults();
+            SimMember<Long> current = script.awaitLeader();
+            victim.meanExtraLatency = 3 * MILLIS;
+            victim.crashAtOperation = random.unit() * 0.2;
+            for (int i = 0; i < 6; i++) {
+                int bytes = random.between(600, 1_500);
+                cluster.scheduler().after(random.below(8 * MILLIS), current.id(), () -> propose(current, bytes));
+            }
+            script.pass(20 * MILLIS);
+            victim.heal();
+            script.pass(50 * MILLIS);
+        }
+    }
+
+    /** The hard state is written only when it changes, and without acknowledgments its commit index does not. */
+    private void allSegmentsWithTheHardStateAreCompacted() {
+        network.intercept(message -> message instanceof AppendEntriesReply);
+        write(leader, random.between(3, 5), LARGE);
+        heal();
+        script.pass(100 * MILLIS);
+        takeSnapshots();
+        cluster.members().values().forEach(member -> member.crash("a power loss"));
+    }
+
+    private void aForwardedProposalArrivesAgainAfterARestart() {
+        network.intercept(message -> {
+            if (message instanceof ForwardProposals && withheld.isEmpty()) {
+                withheld.add(message);
+            }
+            return message.to() == follower.id() && !(message instanceof ForwardProposalsReply);
+        });
+        write(follower, 1, 100);
+        leader.crash("it must forget the proposal");
+        script.pass(10 * MILLIS);
+        withheld.forEach(this::deliver);
+        script.pass(100 * MILLIS);
+    }
+
+    private void heal() {
+        network.intercept(message -> false);
+        cluster.members().values().forEach(member -> member.diskFaults().heal());
+    }
+
+    private void deliver(RaftMessage message) {
+        network.deliverNow(SimCluster.GROUP, message);
+    }
+
+    private void transferLeadershipTo(SimMember<Long> next) {
+        var unused = groupOf(script.awaitLeader()).transferLeadership(next.id());
+        script.pass(30 * MILLIS);
+    }
+
+    private void changeMembership(List<Member> voters, List<Member> learners) {
+        var unused = groupOf(leader).changeMembership(new Membership(voters, learners), -1);
+        script.pass(400 * MILLIS);
+    }
+
+    private static List<Member> members(long first, long last) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(SimCluster::memberOf)
+                .toList();
+    }
+
+    /** Also waits until the logs are compacted, which a follower delays for an election timeout. */
+    private void takeSnapshots() {
+        for (SimMember<Long> member : List.of(leader, follower, third)) {
+            var unused = groupOf(member).takeSnapshot();
+        }
+        script.pass(400 * MILLIS);
+    }
+
+    /** Each command is written to the log on its own. */
+    private void write(SimMember<Long> member, int count, int bytes) {
+        for (int i = 0; i < count; i++) {
+            propose(member, bytes);
+            script.pass(10 * MILLIS);
+        }
+    }
+
+    private void propose(SimMember<Long> member, int bytes) {
+        ByteBuffer command = ByteBuffer.allocate(bytes).putChar(commands++);
+        while (command.hasRemaining()) {
+            command.put((byte) random.next());
+        }
+        RaftGroup<Long> group = member.group();
+        if (group != null) {
+            var unused = group.propose(command.flip());
+        }
+    }
+
+    private static RaftServer serverOf(SimMember<Long> member) {
+        return requireNonNull(member.server());
+    }
+
+    private OnceMachine openMachine(long member) {
+        OnceMachine machine = new OnceMachine(violation -> cluster.failed(violation));
+        machines.put(member, machine);
+        return machine;
+    }
+}
