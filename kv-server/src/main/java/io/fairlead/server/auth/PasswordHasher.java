@@ -99,8 +99,7 @@ public final class PasswordHasher {
     public CompletionStage<Boolean> verify(
             String source, BooleanSupplier isCancelled, String password, ByteString bcryptHash) {
         byte[] hash = cacheDigest(password, bcryptHash);
-        byte[] cached = verifiedCache.get(bcryptHash);
-        if (cached != null && MessageDigest.isEqual(cached, hash)) {
+        if (isVerified(bcryptHash, hash)) {
             return CompletableFuture.completedFuture(true);
         }
         return submitFairly(source, isCancelled, () -> {
@@ -108,7 +107,8 @@ public final class PasswordHasher {
                 OpenBSDBCrypt.generate("2a", bytes(password), new byte[SALT_BYTES], cost);
                 return false;
             }
-            boolean matches = verify(password, bcryptHash);
+            // After a restart, many requests with the same password are queued before the first has been checked.
+            boolean matches = isVerified(bcryptHash, hash) || verify(password, bcryptHash);
             if (matches) {
                 if (verifiedCache.size() >= MAX_CACHE_SIZE) {
                     verifiedCache.clear();
@@ -117,6 +117,11 @@ public final class PasswordHasher {
             }
             return matches;
         });
+    }
+
+    private boolean isVerified(ByteString bcryptHash, byte[] digest) {
+        byte[] cached = verifiedCache.get(bcryptHash);
+        return cached != null && MessageDigest.isEqual(cached, digest);
     }
 
     private static boolean verify(String password, ByteString bcryptHash) {

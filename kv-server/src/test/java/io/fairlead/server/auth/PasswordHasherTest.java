@@ -50,6 +50,21 @@ class PasswordHasherTest {
                 .isTrue();
     }
 
+    /** Checking each of them would take longer than the timeout. */
+    @Test
+    void queued_requests_with_the_same_password_share_one_check() throws Exception {
+        ByteString hash = get(new PasswordHasher(13).hashPassword("here", () -> false, "secret"));
+        List<CompletableFuture<Boolean>> checks = new ArrayList<>();
+        for (int i = 0; i < 1000; i++) {
+            checks.add(
+                    passwords.verify("host " + i, () -> false, "secret", hash).toCompletableFuture());
+        }
+        var wrong = passwords.verify("here", () -> false, "guess", hash);
+
+        assertThat(get(wrong)).isFalse();
+        assertThat(checks).allMatch(CompletableFuture::join);
+    }
+
     @Test
     void nobody_works_for_a_client_that_is_gone() {
         assertThatThrownBy(() -> get(passwords.hashPassword("here", () -> true, "x")))
