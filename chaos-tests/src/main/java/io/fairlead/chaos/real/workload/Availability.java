@@ -81,7 +81,8 @@ final class Availability implements Workload {
 
     @Override
     public List<String> figures() {
-        return List.of("longest time without a write while a majority was up: " + longest.toMillis() + " ms");
+        return List.of("longest time without a write while a majority was up: " + longest.toMillis() + " ms, until "
+                + longestEnd);
     }
 
     @Override

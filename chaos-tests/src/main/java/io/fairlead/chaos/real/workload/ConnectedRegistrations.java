@@ -23,6 +23,9 @@ abstract class ConnectedRegistrations implements Workload {
     /** Longer than a fault, a reconnect and the expiry of a session together. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(90);
 
+    /** The instance of a broken connection is removed when it expires, and each new leader may restart its TTL of 30 s. */
+    private static final Duration MAX_EXPIRY = Duration.ofSeconds(35);
+
     private static final int INSTANCES_PER_CONNECTION = 5;
     private static final int LOOKUPS_PER_INSTANCE = 30;
 
@@ -100,14 +103,25 @@ abstract class ConnectedRegistrations implements Workload {
     private void await(Session session, Connection connection, String host, boolean isWanted)
             throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
+        long term = 0;
+        long termStartNanos = startNanos;
         while (session.goesOn() && !(isWanted && connection.isExpired())) {
             boolean isLate = System.nanoTime() - startNanos > MAX_DELAY.toNanos();
             Optional<Boolean> isListed = lookUp(session).map(instances -> instances.contains('"' + host + '"'));
             if (isListed.isPresent() && isListed.get() == isWanted) {
                 return;
-            } else if (isListed.isPresent() && isLate) {
-                anomalies.add(host + (isWanted ? " is missing although its client is connected" : " was not removed"));
+            } else if (isListed.isPresent() && isLate && isWanted) {
+                anomalies.add(host + " is missing although its client is connected");
                 return;
+            } else if (isListed.isPresent() && isLate) {
+                long current = session.home().status().path("raftTerm").asLong();
+                if (current != term || current == 0) {
+                    term = current;
+                    termStartNanos = System.nanoTime();
+                } else if (System.nanoTime() - termStartNanos > MAX_EXPIRY.toNanos()) {
+                    anomalies.add(host + " was not removed");
+                    return;
+                }
             }
         }
     }
