@@ -97,5 +97,18 @@ class LastChangeTest {
         assertThat(lastChange(prefix("other/"))).isZero();
         assertThat(IntStream.range(0, 5000).filter(i -> i % 37 == 0))
                 .allMatch(i -> lastChange(prefix("queue/" + i)) == queueDeleted);
+        assertThat(IntStream.range(0, 5000).filter(i -> lastChange(prefix("queue/" + i + "-")) == queueDeleted))
+                .as("keys that never existed, but lie in a merged span")
+                .hasSizeGreaterThan(2500);
+
+        for (int i = 0; i < 5000; i += 100) {
+            store.put("queue/" + i + "-", "");
+            delete("queue/" + i + "-");
+        }
+        compact();
+
+        assertThat(IntStream.range(0, 5000))
+                .as("keys whose span has received later deletions")
+                .allMatch(i -> lastChange(KeyRange.of(bytes("queue/" + i).toByteArray())) >= queueDeleted);
     }
 }

@@ -383,6 +383,24 @@ class LaggingWatcherTest {
     }
 
     @Test
+    void watcher_that_resumes_within_a_revision_receives_all_of_the_next_one() {
+        store.close();
+        store = new WatchedStore(directory.resolve("kv"), workers, Limits.USUAL); // One read covers both revisions.
+        stream = store.open(watch);
+        create(new WatchSpec(KeyRange.between(new byte[] {'a'}, null), 0, false, true, true, 1, false));
+        watch.takeOnly(2);
+        putAll("v", "a", "b", "c");
+        assertThat(events(watch)).containsExactly("2+a=v", "2+b=v");
+        putAll("v", "a", "b", "c");
+        workers.settle();
+
+        watch.takeOnly(100);
+        stream.resume();
+
+        assertThat(events(watch)).containsExactly("2+c=v", "3+a=v", "3+b=v", "3+c=v");
+    }
+
+    @Test
     void progress_is_not_reported_for_a_watcher_that_is_reading_from_disk() {
         overflow(0);
         workers.pause(DISK);

@@ -84,6 +84,35 @@ class ProposalOutcomeTest {
     }
 
     @Test
+    void proposal_that_times_out_while_it_waits_for_a_batch_never_takes_effect() {
+        leader.pause(SteppedNode.APPLIER);
+        var first = leader.propose(1);
+        var second = leader.propose(2);
+        cluster.settle();
+
+        assertThat(cluster.failureOf(leader.propose(3)).effect()).isEqualTo(Effect.NONE);
+
+        assertThat(List.of(first, second))
+                .allMatch(proposal -> cluster.failureOf(proposal).effect() == Effect.UNKNOWN);
+        leader.resume(SteppedNode.APPLIER);
+        assertThat(cluster.get(leader.propose(4))).isEqualTo(4);
+        assertAllHave(1L, 2L, 4L);
+    }
+
+    @Test
+    void state_machine_that_omits_an_awaited_result_stops_its_member() {
+        follower.machine().omitsResults = true;
+        cluster.write(1, 1, 1);
+        assertThat(follower.group().isStopped()).isFalse();
+
+        RaftException failure = cluster.failureOf(follower.propose(2));
+
+        assertThat(failure).hasMessageContaining("returned no result");
+        assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
+        cluster.await("the member to stop", follower.group()::isStopped);
+    }
+
+    @Test
     void proposals_of_different_members_get_their_own_results() {
         List<CompletableFuture<Long>> proposals =
                 cluster.nodes().stream().map(node -> node.propose(node.id)).toList();

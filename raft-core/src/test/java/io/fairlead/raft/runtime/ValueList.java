@@ -27,6 +27,9 @@ final class ValueList implements StateMachine<Long> {
     /** Whether every command is on disk as soon as it is applied. */
     boolean savesAlways;
 
+    /** Whether commands are applied without reporting their results. */
+    boolean omitsResults;
+
     boolean isClosed;
 
     ValueList(Saved saved) {
@@ -55,6 +58,11 @@ final class ValueList implements StateMachine<Long> {
         values.add(value);
         index = command.index();
         return value;
+    }
+
+    @Override
+    public void applyAll(List<Command> commands, Results<Long> results) {
+        StateMachine.super.applyAll(commands, omitsResults ? (position, result) -> {} : results);
     }
 
     @Override
