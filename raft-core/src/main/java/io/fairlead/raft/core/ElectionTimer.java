@@ -17,6 +17,11 @@ final class ElectionTimer {
      */
     private static final int FAREWELL_TIMEOUTS = 5;
 
+    /** The elections in a row that use the normal timeout. One split vote is common, and must not delay a failover. */
+    private static final int NORMAL_ELECTIONS = 2;
+
+    private static final int MAX_DOUBLINGS = 3;
+
     private final RaftServer server;
     private final SplitMix random;
     private final long timeoutNanos;
@@ -28,6 +33,11 @@ final class ElectionTimer {
     private boolean suspended;
     private boolean unwanted;
     private boolean hasWaitedInVain;
+
+    /** The terms in a row in which this member has voted, and in which no entry is known to be committed. */
+    private int elections;
+
+    private long lastVoteTerm;
 
     ElectionTimer(RaftServer server, SplitMix random) {
         this.server = server;
@@ -69,8 +79,29 @@ final class ElectionTimer {
         } else if (unwanted) {
             deadline = longAfter(now);
         } else {
-            deadline = now + timeoutNanos + random.below(timeoutNanos) + precedence();
+            long wait = timeoutNanos << Math.max(0, failedElections() - NORMAL_ELECTIONS);
+            deadline = now + wait + random.below(wait) + precedence();
         }
+    }
+
+    /**
+     * This member has voted, for itself or another one. An election needs two syncs and a round trip. If that
+     * takes longer than the timeout, every election is abandoned for the next one, so the timeout grows until one succeeds.
+     */
+    void voted(long now) {
+        if (lastVoteTerm < server.term()) {
+            elections = Math.min(failedElections() + 1, NORMAL_ELECTIONS + MAX_DOUBLINGS);
+            lastVoteTerm = server.term();
+        }
+        reset(now);
+    }
+
+    /** A leader that is replaced before it has committed an entry counts as a failed election. */
+    private int failedElections() {
+        if (elections > 0 && server.log.termAt(server.log.commitIndex()) >= lastVoteTerm) {
+            elections = 0;
+        }
+        return elections;
     }
 
     private long longAfter(long now) {

@@ -189,7 +189,7 @@ final class Elections {
             return;
         }
         server.persistent.vote(request.from());
-        server.timer.reset(now);
+        server.timer.voted(now);
         server.sendWhenDurable(
                 new RequestVoteReply(self, request.from(), server.term(), Refusal.NONE, server.leader()));
     }

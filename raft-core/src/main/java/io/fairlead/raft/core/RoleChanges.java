@@ -75,7 +75,7 @@ final class RoleChanges {
         server.timer.forgetLeader();
         persistent.enterTerm(persistent.term() + 1, self);
         become(new Role.Candidate(byTransfer), 0, byTransfer ? "leadership transfer" : "won the pre-vote");
-        server.timer.reset(now);
+        server.timer.voted(now);
     }
 
     void becomeLeader(String why, long now) {
