@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.server.AuditRules;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.Audit;
@@ -137,6 +138,20 @@ class SafeEventTest {
         logger.info(text);
 
         assertThat(text()).endsWith(" " + text + "\n");
+    }
+
+    @Test
+    void tasks_that_fail_on_a_closed_store_are_logged_only_at_debug_level() {
+        SafeEventFilter.install(context);
+        logger.setLevel(Level.INFO);
+        logger.error("task failed: worker={}", "quota", new StoreClosedException());
+        logger.error("the log could not be written", new IOException("Input/output error"));
+        logger.setLevel(Level.DEBUG);
+        logger.warn("tick failed", new StoreClosedException());
+
+        assertThat(written.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly("the log could not be written", "tick failed");
     }
 
     @Test

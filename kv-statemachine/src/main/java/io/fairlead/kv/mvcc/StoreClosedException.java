@@ -4,7 +4,8 @@ package io.fairlead.kv.mvcc;
 public final class StoreClosedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    StoreClosedException() {
+    /** Creates the exception. */
+    public StoreClosedException() {
         super("the store is closed");
     }
 }
