@@ -84,7 +84,10 @@ public final class Member {
 
     /** Turns self-preservation off from its next start on. */
     public synchronized void disableSelfPreservation() {
-        options.add("--registry-self-preservation=false");
+        String option = "--registry-self-preservation=false";
+        if (!options.contains(option)) {
+            options.add(option);
+        }
     }
 
     /** Where its peers look for it. */

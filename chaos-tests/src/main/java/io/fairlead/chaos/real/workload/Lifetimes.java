@@ -20,16 +20,22 @@ abstract class Lifetimes implements Workload {
 
     private static final long SECOND = 1_000_000_000;
 
-    /** Clocks of leaders may run too fast by a tenth. */
-    private static final long PROMISED_NANOS = TTL_SECONDS * SECOND * 9 / 10;
+    /** During faults, one may stay for this many further lifetimes, because each new leader may restart its TTL. */
+    private static final long GRACE_LIFETIMES = 20;
 
-    /** Each new leader may give all of them their whole time again. */
-    private static final long GRACE_SECONDS = 60;
+    /** After the faults, one may stay for this long after its lifetime. */
+    private static final long FINAL_GRACE_SECONDS = 60;
 
     private static final int OF_A_CLIENT = 5;
     private static final int CLIENTS = 1_000;
 
     private final Set<Long> all = ConcurrentHashMap.newKeySet();
+    private boolean haveAllEnded = true;
+
+    /** How long one exists without a renewal. */
+    long lifetimeSeconds() {
+        return TTL_SECONDS;
+    }
 
     /** Begins one that is new. */
     abstract CompletableFuture<?> begin(Session session, long id);
@@ -70,9 +76,9 @@ abstract class Lifetimes implements Workload {
         }
     }
 
-    /** Asks until all are gone, for nobody renews them any more. What is there after its grace lives on for ever. */
+    /** Waits until all have expired. Call it after the faults, when nobody renews them any more. */
     final void seeThemEnd(Session session) throws Exception {
-        long end = System.nanoTime() + (TTL_SECONDS + GRACE_SECONDS + 1) * SECOND;
+        long end = System.nanoTime() + (lifetimeSeconds() + FINAL_GRACE_SECONDS) * SECOND;
         boolean isOver = false;
         while (!all.isEmpty() && !isOver) {
             isOver = System.nanoTime() > end;
@@ -84,18 +90,23 @@ abstract class Lifetimes implements Workload {
                 }
             }
         }
+        haveAllEnded = all.isEmpty();
     }
 
     private static Map<String, ?> asked(String function, long id) {
         return Map.of("f", function, "lease", id);
     }
 
-    private static Map<String, ?> granted(long id) {
-        return Map.of("f", "grant", "lease", id, "ttl", PROMISED_NANOS, "grace", GRACE_SECONDS * SECOND);
+    private Map<String, ?> granted(long id) {
+        long lifetimeNanos = lifetimeSeconds() * SECOND;
+        long promisedNanos = lifetimeNanos * 9 / 10; // A leader's clock may run 10% too fast.
+        return Map.of("f", "grant", "lease", id, "ttl", promisedNanos, "grace", GRACE_LIFETIMES * lifetimeNanos);
     }
 
     @Override
     public Verdict judge(Journal journal) throws IOException {
-        return journal.judge(HistoryModel.LEASES);
+        return haveAllEnded
+                ? journal.judge(HistoryModel.LEASES)
+                : new Verdict.NotLinearizable("these did not expire after the faults: " + all);
     }
 }

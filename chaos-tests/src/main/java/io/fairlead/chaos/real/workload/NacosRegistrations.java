@@ -1,5 +1,7 @@
 package io.fairlead.chaos.real.workload;
 
+import io.fairlead.chaos.real.Cluster;
+import io.fairlead.chaos.real.Member;
 import io.fairlead.chaos.real.Session;
 import java.util.concurrent.CompletableFuture;
 
@@ -7,6 +9,22 @@ import java.util.concurrent.CompletableFuture;
 final class NacosRegistrations extends Lifetimes {
     private static final int SUCCESS = 10_200;
     private static final int NOT_FOUND = 20_404;
+
+    @Override
+    long lifetimeSeconds() {
+        return 30;
+    }
+
+    /** Self-preservation would keep the abandoned instances for 10 minutes. */
+    @Override
+    public void arrange(Cluster cluster) {
+        cluster.members().forEach(Member::disableSelfPreservation);
+    }
+
+    @Override
+    public void finish(Session session) throws Exception {
+        seeThemEnd(session);
+    }
 
     @Override
     CompletableFuture<?> begin(Session session, long id) {
