@@ -111,6 +111,7 @@ public record ConsensusLayer(
                 machine.store(),
                 raft.requestTimeout(),
                 tls.peers().isPresent() ? "https://" : "http://",
+                memberInfo(config),
                 isUpgradedFromPreview);
         membersFuture.complete(members);
         peerHandler.add(
@@ -154,17 +155,16 @@ public record ConsensusLayer(
         Worker worker = workers().start("publication");
         startup.addBackgroundTask(worker::close);
         MemberPublisher publisher = new MemberPublisher(
-                group,
-                machine.store(),
-                worker,
-                Member.newBuilder()
-                        .setID(config.self().id())
-                        .setName(config.name())
-                        .addAllClientURLs(config.advertiseClientUrls())
-                        .build(),
-                new SecureRandom().nextLong(),
-                onMemberName);
+                group, machine.store(), worker, memberInfo(config), new SecureRandom().nextLong(), onMemberName);
         return publisher.published().thenCompose(done -> LearnerPromoter.whenPromoted(group));
+    }
+
+    private static Member memberInfo(ServerConfig config) {
+        return Member.newBuilder()
+                .setID(config.self().id())
+                .setName(config.name())
+                .addAllClientURLs(config.advertiseClientUrls())
+                .build();
     }
 
     private static void registerLogNames(ServerConfig config) {

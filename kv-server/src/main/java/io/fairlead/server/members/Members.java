@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +27,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Lists the cluster members as this member knows them, and forwards membership changes to the leader.
@@ -49,6 +48,7 @@ public final class Members {
     private final KvStore store;
     private final long timeoutNanos;
     private final String scheme;
+    private final Member self;
     private final boolean isUpgradedFromPreview;
 
     /**
@@ -57,12 +57,23 @@ public final class Members {
      * @param scheme the scheme of all peer URLs: {@code http://} or {@code https://}
      */
     public Members(RaftGroup<KvResult> group, KvStore store, Duration timeout, String scheme) {
-        this(group, store, timeout, scheme, false);
+        this(group, store, timeout, scheme, Member.getDefaultInstance(), false);
     }
 
-    /** As above; {@code isUpgradedFromPreview} if this member's data directory was written by the preview release. */
+    /**
+     * As above, with what this member knows about itself.
+     *
+     * @param self this member's id, name and client URLs
+     * @param isUpgradedFromPreview whether this member's data directory was written by the preview release
+     */
     public Members(
-            RaftGroup<KvResult> group, KvStore store, Duration timeout, String scheme, boolean isUpgradedFromPreview) {
+            RaftGroup<KvResult> group,
+            KvStore store,
+            Duration timeout,
+            String scheme,
+            Member self,
+            boolean isUpgradedFromPreview) {
+        this.self = self;
         this.isUpgradedFromPreview = isUpgradedFromPreview;
         this.group = group;
         this.store = store;
@@ -88,8 +99,10 @@ public final class Members {
     }
 
     List<Member> list(Configuration configuration) {
-        Map<Long, Member> published =
-                store.namedMembers().stream().collect(Collectors.toMap(Member::getID, Function.identity()));
+        Map<Long, Member> published = new HashMap<>();
+        store.namedMembers().forEach(member -> published.put(member.getID(), member));
+        // A member serves clients before its own publication is committed.
+        published.put(self.getID(), self);
         return configuration.members().stream()
                 .map(member -> {
                     Member own = published.getOrDefault(member.id(), Member.getDefaultInstance());
