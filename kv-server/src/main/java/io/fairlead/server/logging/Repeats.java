@@ -46,7 +46,11 @@ public final class Repeats extends AppenderBase<ILoggingEvent> implements Append
 
     @Override
     protected void append(ILoggingEvent original) {
-        ILoggingEvent event = SafeEvent.of((LoggerContext) getContext(), original);
+        LoggerContext loggers = (LoggerContext) getContext();
+        if (ClosedStoreEvents.isHidden(loggers, original)) {
+            return;
+        }
+        ILoggingEvent event = SafeEvent.of(loggers, original);
         endPeriods(event.getTimeStamp() - PERIOD_MILLIS);
         if (event.getLevel().isGreaterOrEqual(Level.INFO)) {
             Kind kind = kinds.computeIfAbsent(kindOf(event), any -> new Kind(event.getTimeStamp()));

@@ -5,10 +5,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggerContextListener;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.fairlead.kv.mvcc.StoreClosedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
@@ -53,20 +51,11 @@ final class SafeEventFilter extends TurboFilter implements LoggerContextListener
                 || (reply == FilterReply.NEUTRAL && level.isGreaterOrEqual(logger.getEffectiveLevel()))) {
             LoggingEvent event = new LoggingEvent(Logger.FQCN, logger, level, format, failure, arguments);
             event.addMarker(marker);
-            if (!isCausedByClosedStore(event) || Level.DEBUG.isGreaterOrEqual(logger.getEffectiveLevel())) {
+            if (!ClosedStoreEvents.isHidden(context, event)) {
                 logger.callAppenders(SafeEvent.of(context, event));
             }
         }
         return FilterReply.DENY;
-    }
-
-    /**
-     * After a fatal error has closed the store, every periodic task fails until the process exits. Their stack traces
-     * would hide the cause, which is already in the log.
-     */
-    private static boolean isCausedByClosedStore(LoggingEvent event) {
-        return event.getThrowableProxy() instanceof ThrowableProxy proxy
-                && proxy.getThrowable() instanceof StoreClosedException;
     }
 
     @Override

@@ -140,9 +140,12 @@ class SafeEventTest {
         assertThat(text()).endsWith(" " + text + "\n");
     }
 
-    @Test
-    void tasks_that_fail_on_a_closed_store_are_logged_only_at_debug_level() {
-        SafeEventFilter.install(context);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tasks_that_fail_on_a_closed_store_are_logged_only_at_debug_level(boolean hasCustomConfiguration) {
+        if (hasCustomConfiguration) {
+            SafeEventFilter.install(context);
+        }
         logger.setLevel(Level.INFO);
         logger.error("task failed: worker={}", "quota", new StoreClosedException());
         logger.error("the log could not be written", new IOException("Input/output error"));
