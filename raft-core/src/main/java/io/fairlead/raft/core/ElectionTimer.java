@@ -38,6 +38,7 @@ final class ElectionTimer {
     private int elections;
 
     private long lastVoteTerm;
+    private long lastVoteNanos;
 
     ElectionTimer(RaftServer server, SplitMix random) {
         this.server = server;
@@ -92,8 +93,14 @@ final class ElectionTimer {
         if (lastVoteTerm < server.term()) {
             elections = Math.min(failedElections() + 1, NORMAL_ELECTIONS + MAX_DOUBLINGS);
             lastVoteTerm = server.term();
+            lastVoteNanos = now;
         }
         reset(now);
+    }
+
+    /** For a member that has just been elected, this is how long the election took. */
+    long nanosSinceVote(long now) {
+        return now - lastVoteNanos;
     }
 
     /** A leader that is replaced before it has committed an entry counts as a failed election. */

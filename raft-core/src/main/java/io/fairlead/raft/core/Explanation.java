@@ -157,8 +157,8 @@ final class Explanation {
     private void leading(Leadership leadership) {
         say("this member is the leader in term " + server.term()
                 + (leadership.isReady() ? "" : ", but no entry of this term is committed yet: reads have to wait"));
-        long silence = now - Math.min(now, leadership.lastQuorumContact());
-        if (silence > server.settings.electionTimeoutNanos()) {
+        long silence = leadership.quorumSilence(now);
+        if (leadership.quorumOverdueNanos(now) > server.settings.electionTimeoutNanos()) {
             say("no quorum has responded for " + millis(silence) + ": proposals are rejected, and this member will"
                     + " step down");
         }

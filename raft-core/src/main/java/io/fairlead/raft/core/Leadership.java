@@ -11,6 +11,7 @@ import io.fairlead.raft.message.Refusal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class Leadership {
     private final QuietLeading quiet;
     private final LeadershipTransfer transfer;
     private final MembershipChange membership;
+    private final QuorumLatency latency;
     private final long termStartIndex;
     private final long preferredFrom;
 
@@ -58,6 +60,7 @@ final class Leadership {
         this.quiet = new QuietLeading(server, this, now);
         this.transfer = new LeadershipTransfer(server, this);
         this.membership = new MembershipChange(server, this);
+        this.latency = new QuorumLatency(settings.electionTimeoutNanos(), server.timer.nanosSinceVote(now), now);
         configurationChanged(now);
         heartbeatDeadline = now;
         preferredFrom = now + 2 * settings.electionTimeoutNanos();
@@ -190,9 +193,9 @@ final class Leadership {
     void onHeartbeatTimeout(long now) {
         boolean late = now - heartbeatDeadline > settings.electionTimeoutNanos() / 2;
         heartbeatDeadline = nextBeat(now);
-        long silence = now - Math.min(now, lastQuorumContact());
-        quorumIsSilent = silence > settings.electionTimeoutNanos();
-        if (!late && silence > QUORUM_SILENCE_TIMEOUTS * settings.electionTimeoutNanos()) {
+        long overdue = quorumOverdueNanos(now);
+        quorumIsSilent = overdue > settings.electionTimeoutNanos();
+        if (!late && overdue > QUORUM_SILENCE_TIMEOUTS * settings.electionTimeoutNanos()) {
             server.roles.stepDown("no response from a quorum within the maximum election timeout", now);
             return;
         }
@@ -249,11 +252,25 @@ final class Leadership {
      * what it promised listens, but makes no quorum: nothing would ever be committed.
      */
     long lastQuorumContact() {
+        return reachedByQuorum(progress -> progress.countingContactNanos);
+    }
+
+    /** For how long the responses of a quorum have been missing. */
+    long quorumSilence(long now) {
+        return now - Math.min(now, reachedByQuorum(progress -> progress.countingArrivalNanos));
+    }
+
+    /** The part of that time which recent latency does not explain. */
+    long quorumOverdueNanos(long now) {
+        return quorumSilence(now) - latency.extensionNanos();
+    }
+
+    private long reachedByQuorum(ToLongFunction<Progress> time) {
         return Quorum.reached(server.configuration(), id -> {
             Progress progress = progressOf(id);
             return id == settings.memberId()
                     ? Long.MAX_VALUE / 4
-                    : progress == null ? Progress.NEVER : progress.countingContactNanos;
+                    : progress == null ? Progress.NEVER : time.applyAsLong(progress);
         });
     }
 
@@ -299,7 +316,7 @@ final class Leadership {
         if (quiet.isSilent()) {
             quiet.wake(now); // The follower got an old message, and may listen again.
         }
-        progress.heard(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing());
+        progress.heard(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
         if (!reply.success()) {
             if (!progress.isWhole() && reply.index() <= progress.matchIndex()) {
                 progress.lost(reply.index());
@@ -326,7 +343,10 @@ final class Leadership {
         if (progress == null) {
             return;
         }
-        progress.heard(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing());
+        progress.heard(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
+        if (reply.sentAtNanos() != 0 && reply.sentAtNanos() == lastQuorumContact()) {
+            latency.record(now - reply.sentAtNanos(), now);
+        }
         quiet.onReply(progress, reply, now);
         progress.probeSent = false;
         boolean tailMayBeLost = progress.state() == Progress.State.REPLICATE

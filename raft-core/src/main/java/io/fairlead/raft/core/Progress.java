@@ -42,10 +42,12 @@ final class Progress {
     boolean snapshotRequested;
     /** When the newest answered message was sent: the only time a lease may rest on. */
     long ackedSendNanos = NEVER;
-    /** The same with grace for newcomers: check-quorum looks at this. */
+    /** The same, but not before this leader knew the peer. */
     long countingContactNanos;
     /** The same of any answer, whether it counts or not. */
     long contactNanos;
+    /** When the newest response that counts arrived. Check-quorum uses this, so that latency is not taken for silence. */
+    long countingArrivalNanos;
     /** The newest read round the peer has confirmed. */
     long ackedRound;
 
@@ -70,6 +72,7 @@ final class Progress {
         this.nextIndex = nextIndex;
         this.contactNanos = nowNanos;
         this.countingContactNanos = nowNanos;
+        this.countingArrivalNanos = nowNanos;
         this.inflights = new Inflights(maxInflightMessages, maxInflightBytes);
     }
 
@@ -132,7 +135,7 @@ final class Progress {
     }
 
     /** An answer at {@code sentAtNanos} or later is here. */
-    void heard(long sentAtNanos, long round, long unsynced, Standing said) {
+    void heard(long sentAtNanos, long round, long unsynced, Standing said, long now) {
         unsyncedNanos = unsynced;
         standing = said;
         boolean counts = counts();
@@ -142,6 +145,7 @@ final class Progress {
         if (counts && sentAtNanos != 0) {
             ackedSendNanos = Math.max(ackedSendNanos, sentAtNanos);
             countingContactNanos = Math.max(countingContactNanos, sentAtNanos);
+            countingArrivalNanos = now;
         }
         if (counts) {
             ackedRound = Math.max(ackedRound, round);

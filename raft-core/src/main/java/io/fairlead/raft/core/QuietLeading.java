@@ -77,6 +77,7 @@ final class QuietLeading {
             if (silent && server.quiet.lifeOf(progress.peer) != 0) {
                 progress.contactNanos = Math.max(progress.contactNanos, now - 1); // Before any answer to what follows.
                 progress.countingContactNanos = Math.max(progress.countingContactNanos, now - 1);
+                progress.countingArrivalNanos = now;
             }
             progress.quiet = false;
         }

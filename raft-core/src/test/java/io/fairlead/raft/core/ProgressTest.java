@@ -17,12 +17,13 @@ class ProgressTest {
     void who_may_have_forgotten_a_vote_is_heard_and_does_not_count(Standing standing) {
         long acked = progress.ackedSendNanos;
         long round = progress.ackedRound;
-        progress.heard(500, 7, 3, standing);
+        progress.heard(500, 7, 3, standing, 550);
         progress.matched(4, 600);
         assertThat(progress.contactNanos).isEqualTo(500);
         assertThat(progress.unsyncedNanos).isEqualTo(3);
         assertThat(progress.matchIndex()).isEqualTo(4);
         assertThat(progress.countingContactNanos).isEqualTo(standing.counts() ? 500 : 100);
+        assertThat(progress.countingArrivalNanos).isEqualTo(standing.counts() ? 550 : 100);
         assertThat(progress.ackedSendNanos).isEqualTo(standing.counts() ? 500 : acked);
         assertThat(progress.ackedRound).isEqualTo(standing.counts() ? 7 : round);
         assertThat(progress.acknowledgedIndex()).isEqualTo(standing.counts() ? 4 : 0);
@@ -35,7 +36,7 @@ class ProgressTest {
     void an_answer_to_no_question_does_not_tell_when_it_was_there() {
         Progress early = new Progress(2, 10, -900, 16, 1 << 20);
         long acked = early.ackedSendNanos;
-        early.heard(0, 0, 0, Standing.WHOLE);
+        early.heard(0, 0, 0, Standing.WHOLE, 550);
         assertThat(early.contactNanos).isEqualTo(-900);
         assertThat(early.countingContactNanos).isEqualTo(-900);
         assertThat(early.ackedSendNanos).isEqualTo(acked);
@@ -43,9 +44,9 @@ class ProgressTest {
 
     @Test
     void what_it_acknowledges_again_is_news_only_when_it_begins_to_count() {
-        progress.heard(500, 0, 0, Standing.IN_DOUBT);
+        progress.heard(500, 0, 0, Standing.IN_DOUBT, 550);
         assertThat(progress.matched(4, 600)).isTrue();
-        progress.heard(501, 0, 0, Standing.WHOLE);
+        progress.heard(501, 0, 0, Standing.WHOLE, 550);
         assertThat(progress.matched(4, 600)).isTrue();
         assertThat(progress.matched(4, 600)).isFalse();
         assertThat(progress.matched(3, 600)).isFalse();
@@ -65,7 +66,7 @@ class ProgressTest {
 
     @Test
     void who_has_lost_what_it_had_is_asked_anew_from_there() {
-        progress.heard(500, 0, 0, Standing.WHOLE);
+        progress.heard(500, 0, 0, Standing.WHOLE, 550);
         progress.matched(20, 600);
         progress.becomeReplicate();
         progress.sent(30, 100, 700);
@@ -88,7 +89,7 @@ class ProgressTest {
 
     @Test
     void a_refusal_of_what_was_acknowledged_since_is_an_old_one() {
-        progress.heard(500, 0, 0, Standing.WHOLE);
+        progress.heard(500, 0, 0, Standing.WHOLE, 550);
         progress.matched(20, 600);
         progress.becomeReplicate();
         assertThat(progress.refused(20, 5)).isFalse();
@@ -99,7 +100,7 @@ class ProgressTest {
 
     @Test
     void behind_a_snapshot_it_goes_on_where_that_ends_unless_it_never_arrived() {
-        progress.heard(500, 0, 0, Standing.WHOLE);
+        progress.heard(500, 0, 0, Standing.WHOLE, 550);
         progress.matched(4, 600);
         progress.becomeSnapshot(50, 700);
         progress.becomeProbe();

@@ -1,0 +1,35 @@
+package io.fairlead.raft.core;
+
+/**
+ * The longest time that a quorum has recently taken to respond to this leader. On a slow network the leader waits longer
+ * before it steps down: its successor would have the same network, and an election takes several round trips.
+ */
+final class QuorumLatency {
+    private static final int ROUND_TRIPS = 4;
+    private static final int MAX_EXTENSION_TIMEOUTS = 8;
+    private static final int MEMORY_TIMEOUTS = 32;
+
+    private final long timeoutNanos;
+    private long peakNanos;
+    private long peakUntil;
+
+    /** Starts with the duration of the election, because no heartbeat has been answered yet. */
+    QuorumLatency(long timeoutNanos, long electionNanos, long now) {
+        this.timeoutNanos = timeoutNanos;
+        peakNanos = electionNanos;
+        peakUntil = now + MEMORY_TIMEOUTS * timeoutNanos;
+    }
+
+    /** A shorter time replaces the longest one only after that has expired. */
+    void record(long roundTripNanos, long now) {
+        if (roundTripNanos >= peakNanos || now >= peakUntil) {
+            peakNanos = roundTripNanos;
+            peakUntil = now + MEMORY_TIMEOUTS * timeoutNanos;
+        }
+    }
+
+    /** How much longer than usual the responses of a quorum may be missing. */
+    long extensionNanos() {
+        return Math.min(ROUND_TRIPS * peakNanos, MAX_EXTENSION_TIMEOUTS * timeoutNanos);
+    }
+}
