@@ -9,6 +9,8 @@ import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AlarmResponse;
 import io.fairlead.kv.proto.AlarmType;
+import io.fairlead.kv.proto.AuthRoleAddRequest;
+import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.DeleteRangeResponse;
@@ -303,6 +305,26 @@ class KvStateMachineTest {
                 assertThat(other.store().hash()).isEqualTo(store.store().hash());
                 other.reopen();
                 assertThat(other.store().hash()).isEqualTo(store.store().hash());
+            }
+        }
+
+        @Test
+        void includes_the_command_that_started_an_automatic_flush() throws IOException {
+            KvOptions small = new KvOptions(1 << 20, 1 << 20, 1 << 20, 1000, 1);
+            try (TestStore leader = new TestStore(directory.resolve("leader"), small)) {
+                for (int round = 0; round < 10; round++) {
+                    leader.put("large", "x".repeat(1 << 20));
+                    String role = "role" + round;
+                    leader.apply(
+                            KvCommand.Kind.AUTH,
+                            ChangeAuthRequest.newBuilder()
+                                    .setAddRole(AuthRoleAddRequest.newBuilder().setName(role))
+                                    .build());
+
+                    store.restore(leader.snapshot(), leader.index());
+
+                    assertThat(store.store().accounts().role(role)).isNotNull();
+                }
             }
         }
 

@@ -253,8 +253,30 @@ public final class KvDatabase {
         db.releaseSnapshot(snapshot);
     }
 
-    /** Writes the memory tables of all families to files, as of one moment. */
+    /**
+     * Writes the memory tables of all families to files, as of one moment.
+     *
+     * @param wait whether to return only after all earlier writes are on disk
+     */
     public void flush(boolean wait) {
+        requestFlush(wait);
+        if (!wait) {
+            return;
+        }
+        // If an earlier flush is still running, RocksDB 11.8 may wait only for that one: AtomicFlushMemTables pairs the
+        // families with the memtable IDs of other families. Each call does wait for at least the oldest pending flush,
+        // so
+        // one more for each pending memtable is enough, even if other threads keep writing.
+        for (long left = pendingMemtables(); left > 0; left = Math.min(left - 1, pendingMemtables())) {
+            requestFlush(true);
+        }
+    }
+
+    private long pendingMemtables() {
+        return property("rocksdb.num-immutable-mem-table");
+    }
+
+    private void requestFlush(boolean wait) {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(wait).setAllowWriteStall(false)) {
             db.flush(options, handles);
         } catch (RocksDBException e) {
@@ -264,6 +286,7 @@ public final class KvDatabase {
 
     /** Makes a copy of the present state in a new directory, of links to this database's files where possible. */
     public void checkpoint(Path target) {
+        flush(true); // The checkpoint's own flush can return too early, and the copy would lack the last writes.
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {

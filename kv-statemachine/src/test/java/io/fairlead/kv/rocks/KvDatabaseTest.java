@@ -13,6 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What RocksDB does by itself with the store's files. */
 class KvDatabaseTest {
+    private static final KvOptions SMALL = new KvOptions(1 << 20, 1 << 20, 1 << 20, 1000, 1);
+    private static final byte[] LAST = {'l'};
+
+    /** The result depends on the timing of RocksDB's flush thread. */
+    private static final int ROUNDS = 10;
+
     @TempDir
     Path directory;
 
@@ -51,6 +57,55 @@ class KvDatabaseTest {
         } finally {
             db.release();
         }
+    }
+
+    @Test
+    void a_flush_includes_a_write_that_started_an_automatic_flush() {
+        KvDatabase db = KvDatabase.open(directory, SMALL);
+        try {
+            for (byte round = 0; round < ROUNDS; round++) {
+                writeDuringAutomaticFlush(db, round);
+
+                db.flush(true);
+
+                assertThat(db.getPersisted(Family.META, LAST)).containsExactly(round);
+            }
+        } finally {
+            db.release();
+        }
+    }
+
+    @Test
+    void a_checkpoint_includes_a_write_that_started_an_automatic_flush() {
+        KvDatabase db = KvDatabase.open(directory.resolve("db"), SMALL);
+        try {
+            for (byte round = 0; round < ROUNDS; round++) {
+                writeDuringAutomaticFlush(db, round);
+
+                Path checkpoint = directory.resolve("checkpoint-" + round);
+                db.checkpoint(checkpoint);
+
+                KvDatabase copy = KvDatabase.open(checkpoint, SMALL);
+                try {
+                    assertThat(copy.get(Family.META, LAST)).containsExactly(round);
+                } finally {
+                    copy.release();
+                }
+            }
+        } finally {
+            db.release();
+        }
+    }
+
+    /** RocksDB starts to flush a full memtable at the next write, which goes into a new memtable. */
+    private static void writeDuringAutomaticFlush(KvDatabase db, byte value) {
+        BatchBuffer batch = db.newBatch();
+        batch.put(Family.REV, new byte[] {value}, new byte[2 * (int) SMALL.memtableBytes()]);
+        batch.put(Family.META, LAST, new byte[] {-1});
+        db.write(batch);
+        batch.clear();
+        batch.put(Family.META, LAST, new byte[] {value});
+        db.write(batch);
     }
 
     private static void change(KvDatabase db, int revision) {
