@@ -173,7 +173,7 @@ public final class KvDatabase {
     /**
      * Reads a value into the start of {@code target}, cut off where that ends.
      *
-     * @param at as of when; null for now
+     * @param at the read options that select a snapshot; null reads the latest state
      * @return the value's length, also if it was cut off; negative if there is none
      */
     public int get(Family family, @Nullable ReadOptions at, byte[] key, int length, byte[] target) {
