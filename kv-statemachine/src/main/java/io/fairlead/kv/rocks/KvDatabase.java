@@ -265,8 +265,7 @@ public final class KvDatabase {
         }
         // If an earlier flush is still running, RocksDB 11.8 may wait only for that one: AtomicFlushMemTables pairs the
         // families with the memtable IDs of other families. Each call does wait for at least the oldest pending flush,
-        // so
-        // one more for each pending memtable is enough, even if other threads keep writing.
+        // so one more for each pending memtable is enough, even if other threads keep writing.
         for (long left = pendingMemtables(); left > 0; left = Math.min(left - 1, pendingMemtables())) {
             requestFlush(true);
         }
