@@ -32,7 +32,7 @@ final class NewClusterGate {
         this.isOpen = !isStoreEmpty;
     }
 
-    /** Never fails: without a leader, the request itself reports the problem, in the terms of its protocol. */
+    /** Fails if no leader is elected in time: a request that continued could still commit with the earlier rules. */
     CompletionStage<Boolean> pass() {
         if (isOpen()) {
             return PASSED;
@@ -43,13 +43,13 @@ final class NewClusterGate {
                     if (failure == null) {
                         poll(passed, replica.nanoTime() + MAX_WAIT.toNanos());
                     } else {
-                        passed.complete(true);
+                        passed.completeExceptionally(failure);
                     }
                 });
         return passed;
     }
 
-    private boolean isOpen() {
+    boolean isOpen() {
         return isOpen || replica.featureLevel() >= FeatureLevel.SUPPORTED;
     }
 

@@ -250,6 +250,9 @@ public final class Replica implements AutoCloseable {
         if (isTooLarge(request)) {
             return CompletableFuture.failedFuture(tooLargeError(request));
         }
+        if (kind.featureLevel() > featureLevel() && !newClusterGate.isOpen()) {
+            return newClusterGate.pass().thenCompose(open -> submitWrite(caller, kind, request));
+        }
         if (kind.featureLevel() > featureLevel()) {
             return CompletableFuture.completedFuture(KvResult.failed(
                     KvError.NOT_CAPABLE,
@@ -913,7 +916,7 @@ public final class Replica implements AutoCloseable {
 
     /**
      * Waits briefly for a new cluster to raise its {@link #featureLevel}. To be called before a request that depends on the
-     * level is prepared. The stage never fails.
+     * level is prepared. The stage fails with a {@link ReplicaException} if no leader is elected in time.
      */
     @Internal
     public CompletionStage<?> awaitInitialFeatureLevel() {

@@ -159,8 +159,9 @@ final class HttpExchange {
         if (request.method() == HttpMethod.GET || staleReader != null) {
             handle(body, maxBytes);
         } else {
+            // Some requests need no leader. The others report its absence in the terms of their protocol.
             step(
-                    () -> dispatcher.replica().awaitInitialFeatureLevel().thenApply(any -> body),
+                    () -> dispatcher.replica().awaitInitialFeatureLevel().handle((any, noLeader) -> body),
                     same -> handle(same, maxBytes));
         }
     }

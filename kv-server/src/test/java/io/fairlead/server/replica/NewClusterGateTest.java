@@ -4,14 +4,18 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
 import io.fairlead.server.auth.SaslSecrets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,32 @@ class NewClusterGateTest {
         try (Server first = start(0, 500)) {
             assertThat(http.send("PUT", "/v1/kv/a", "1").body()).contains("No cluster leader");
             assertThat(first.replica().featureLevel()).isEqualTo(FeatureLevel.INITIAL);
+        }
+    }
+
+    @Test
+    void without_a_leader_a_write_of_a_higher_level_does_not_ask_for_an_upgrade() {
+        try (Server first = start(0, 500)) {
+            assertThat(first.replica()
+                            .write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance()))
+                    .failsWithin(Duration.ofSeconds(60))
+                    .withThrowableOfType(ExecutionException.class)
+                    .havingCause()
+                    .isInstanceOfSatisfying(
+                            ReplicaException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(ReplicaException.Reason.NO_LEADER));
+        }
+    }
+
+    @Test
+    void a_write_of_a_higher_level_that_is_prepared_before_the_election_succeeds() {
+        try (Server first = start(0, 3000)) {
+            var written = first.replica()
+                    .write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance());
+            try (Server second = start(1, 3000)) {
+                assertThat(written.toCompletableFuture().join().isError()).isFalse();
+                assertThat(second.led()).isDone();
+            }
         }
     }
 }
