@@ -32,6 +32,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -202,10 +203,12 @@ public record ConsensusLayer(
     private static RaftConfig raftConfig(ServerConfig config) {
         RaftConfig defaults = RaftConfig.defaults();
         long memory = Runtime.getRuntime().maxMemory();
+        Duration leaderWait = leaderWaitTimeout(config);
         return RaftConfig.builder()
                 .heartbeatInterval(config.heartbeatInterval())
                 .electionTimeout(config.electionTimeout())
-                .leaderPatience(leaderWaitTimeout(config))
+                .leaderPatience(leaderWait)
+                .requestTimeout(Collections.max(List.of(defaults.requestTimeout(), leaderWait)))
                 .maxEntryBytes(MAX_ENTRY_BYTES)
                 .maxPendingBytes(Math.min(defaults.maxPendingBytes(), memory / 4))
                 .maxUncommittedBytes(Math.min(defaults.maxUncommittedBytes(), memory / 4))
