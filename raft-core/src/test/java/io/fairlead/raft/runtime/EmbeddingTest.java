@@ -159,6 +159,7 @@ class EmbeddingTest {
                             .filter(member -> member.id() != gone)
                             .toList(),
                     List.of());
+            cluster.awaitAllFollowers();
             cluster.atLeader(group -> group.changeMembership(rest, -1));
 
             assertThat(get(told)).hasMessageContaining("member " + gone + " was removed from group 1");
@@ -185,6 +186,7 @@ class EmbeddingTest {
                             .filter(member -> member.id() != gone)
                             .toList(),
                     List.of());
+            cluster.awaitAllFollowers();
             cluster.atLeader(group -> group.changeMembership(rest, -1));
             cluster.await(() -> get(cluster.group(gone).explain()).get(0).contains("was removed"));
             assertThatThrownBy(() -> get(cluster.group(gone).propose(add(1))))

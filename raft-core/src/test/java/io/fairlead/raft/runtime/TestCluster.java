@@ -9,6 +9,7 @@ import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.RaftStatus.Role;
+import io.fairlead.raft.message.FollowerStatus;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.spi.Metrics;
@@ -159,6 +160,15 @@ final class TestCluster implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** A leader needs only a majority to be elected, but refuses to remove a member while another has not responded. */
+    void awaitAllFollowers() {
+        await(() -> {
+            List<FollowerStatus> followers = atLeader(RaftGroup::followers);
+            return followers.size() == running.size() - 1
+                    && followers.stream().allMatch(follower -> follower.whole() && follower.matchIndex() > 0);
+        });
     }
 
     RaftGroup<Long> group(long id) {
