@@ -282,6 +282,21 @@ public final class ProcessCluster implements AutoCloseable {
         throw new IllegalStateException("nobody leads");
     }
 
+    /** Transfers the leadership to a member, unless it is the leader already. */
+    public void moveLeader(int member) {
+        long id = status(member).getHeader().getMemberId();
+        // A transfer fails if the leader changes at the same time, as it does after a slow sync.
+        Awaitility.await("member " + member + " is the leader")
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(() -> {
+                    try (Client client = client(leader())) {
+                        client.getMaintenanceClient().moveLeader(id).get(10, TimeUnit.SECONDS);
+                    }
+                    return leader() == member;
+                });
+    }
+
     public void kill(int member) throws InterruptedException {
         processes[member].destroyForcibly().waitFor();
     }

@@ -10,7 +10,6 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +37,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 class EurekaClientsTest {
     private static final int TTL_SECONDS = 6;
+
+    /** The member that is made the leader and then killed. */
+    private static final int KILLED = 0;
+    /** The only member whose address Consul's client has. */
+    private static final int SURVIVOR = 1;
+
     private static final Path CLIENTS = Path.of("target/clients").toAbsolutePath();
     private static final Path NODE_SERVICE =
             Path.of("src/test/resources/clients/eureka.js").toAbsolutePath();
@@ -169,15 +174,12 @@ class EurekaClientsTest {
                 "--eureka.instance.lease-expiration-duration-in-seconds=" + TTL_SECONDS);
     }
 
-    /** It knows one address; the member there does not lead, and is not killed. */
     private static List<String> ofConsul(ProcessCluster cluster, String name) {
-        int member = (cluster.leader() + 1) % cluster.size();
         return List.of(
                 "--eureka.client.enabled=false",
                 "--spring.config.import=",
                 "--spring.cloud.consul.host=127.0.0.1",
-                "--spring.cloud.consul.port="
-                        + URI.create(cluster.clientUrl(member)).getPort(),
+                "--spring.cloud.consul.port=" + cluster.clientPort(SURVIVOR),
                 "--spring.cloud.consul.discovery.instance-id=" + name.replaceAll("\\W", "-"),
                 "--spring.cloud.consul.discovery.prefer-ip-address=true",
                 "--spring.cloud.consul.discovery.ip-address=127.0.0.1",
@@ -206,17 +208,16 @@ class EurekaClientsTest {
         awaitFound(first, first.name, second.name);
         awaitFound(second, first.name, second.name);
 
-        int leader = cluster.leader();
-        cluster.kill(leader);
-        HttpTester survivor = new HttpTester(
-                URI.create(cluster.clientUrl((leader + 1) % cluster.size())).getPort());
+        cluster.moveLeader(KILLED);
+        cluster.kill(KILLED);
+        HttpTester survivor = new HttpTester(cluster.clientPort(SURVIVOR));
         String silent = kind.name(1);
         registerSilent(survivor, service, silent);
         awaitExpiry(silent, first, second);
 
         second.program.stop();
         awaitFound(first, first.name);
-        cluster.restartKilled(); // A client that knows one address may be given this one.
+        cluster.restartKilled();
         Peer third = kind.start(cluster, service, FreePort.next());
         awaitFound(first, first.name, third.name);
         third.program.kill();
