@@ -16,7 +16,7 @@ async function findCause(user, { failing }) {
   await user.row('Healthy').first().waitFor({ state: 'detached' });
   await user.link(failing).click();
   await user.sees('pool exhausted');
-  await user.row(`${failing}-0`, 'Check failing').waitFor();
+  await user.instance(`${failing}-0`, 'Check failing').waitFor();
   await user.look('service');
   await user.page.reload();
   assert.match(user.page.url(), /namespace=prod/);
@@ -28,7 +28,7 @@ async function drain(user, { service, address }) {
   await user.page.getByRole('searchbox').fill(address);
   await user.row('payments').first().waitFor({ state: 'detached' });
   await user.link(service).click();
-  await user.row(address).waitFor();
+  await user.instance(address).waitFor();
   assert.equal(await user.page.getByLabel(`Select ${service}-0`).count(), 0);
   await user.page.getByRole('searchbox').fill('');
   const change = async (action, fields) => {
@@ -40,11 +40,11 @@ async function drain(user, { service, address }) {
   };
   await change('Drain');
   await user.sees('6 of 8');
-  await user.row(`${service}-2`, 'Draining').first().waitFor();
+  await user.instance(`${service}-2`, 'Draining').waitFor();
   await change('Undrain');
   await user.sees('8 of 8');
   await change('Set weight', { Weight: '0.25' });
-  await user.row(`${service}-1`, '0.25').waitFor();
+  await user.instance(`${service}-1`, '0.25').waitFor();
   await user.row(`${service}-2`, 'drain undone').first().waitFor();
 }
 

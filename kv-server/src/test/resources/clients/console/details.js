@@ -28,8 +28,8 @@ async function seeTags(admin) {
   await admin.chooseNamespace('All namespaces');
   await admin.open('Services', 'redis');
   await admin.page.getByRole('searchbox').fill('primary');
-  await admin.row('redis-2').filter({ has: admin.page.getByRole('checkbox') }).waitFor({ state: 'detached' });
-  await admin.row('redis-1', 'primary', '<b>ssd</b>').waitFor();
+  await admin.instance('redis-2').waitFor({ state: 'detached' });
+  await admin.instance('redis-1', 'primary', '<b>ssd</b>').waitFor();
   await admin.look('tags');
 }
 

@@ -138,7 +138,7 @@ async function usePhoneInChinese(admin) {
   await admin.look('phone-document');
   await admin.open('服务', 'payments');
   await admin.sees('健康检查失败');
-  assert.ok((await admin.row('payments-5', '正常').boundingBox()).height < 200);
+  assert.ok((await admin.instance('payments-5', '正常').boundingBox()).height < 200);
   await admin.look('phone-service');
   await admin.page.getByLabel('语言').selectOption('en');
   await admin.page.setViewportSize({ width: 1280, height: 800 });

@@ -41,6 +41,11 @@ class User {
     return texts.reduce((rows, hasText) => rows.filter({ hasText }), this.page.getByRole('row'));
   }
 
+  /** A row of a service's instances. The service's history, on the same page, has rows with the same words. */
+  instance(...texts) {
+    return this.row(...texts).filter({ has: this.page.getByRole('checkbox') });
+  }
+
   sees(text, within = this.page) {
     return within.getByText(text).filter({ visible: true }).first().waitFor();
   }
