@@ -10,6 +10,7 @@ import io.fairlead.server.api.http.OutcomeHeaders;
 import io.fairlead.server.api.http.RequestFields;
 import io.fairlead.server.api.http.RoutePolicy;
 import io.fairlead.server.api.http.StaleParameter;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
@@ -57,6 +58,7 @@ final class HttpExchange {
     private final WaitAccount waitAccount;
     private final HttpCaller caller;
     private final Tracer.Span span;
+    private final Warnings warnings = new Warnings();
     private @Nullable String password;
     private @Nullable SseStream events;
     private StaleReads.@Nullable Reader staleReader;
@@ -174,7 +176,8 @@ final class HttpExchange {
                 query,
                 new MultiMapFields(request.headers()),
                 HttpBody.of(body),
-                effectiveCaller());
+                effectiveCaller(),
+                warnings);
         Supplier<CompletionStage<WebResponse>> handler =
                 () -> match.route().handler().handle(webRequest);
         step(
@@ -242,6 +245,7 @@ final class HttpExchange {
             dispatcher.authenticator().invalidate(password);
         }
         WebResponse response = OutcomeHeaders.ofRequest(request.method().name(), caller.hasWritten(), ofLastStep);
+        response = warnings.addTo(response);
         Long age = staleReader == null ? null : staleReader.staleSeconds().orElse(null);
         if (age != null) {
             response = response.withHeader(StaleParameter.HEADER, age.toString());

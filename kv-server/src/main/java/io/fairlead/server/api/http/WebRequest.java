@@ -13,6 +13,7 @@ import java.util.Map;
  * @param headers the headers
  * @param body the body, owned by this request; empty if there is none
  * @param caller the client
+ * @param warnings the warnings that the response will carry, also if the request fails
  */
 public record WebRequest(
         String method,
@@ -21,7 +22,20 @@ public record WebRequest(
         RequestFields query,
         RequestFields headers,
         HttpBody body,
-        Caller caller) {
+        Caller caller,
+        Warnings warnings) {
+    /** Creates a request that has no warnings yet. */
+    public WebRequest(
+            String method,
+            String path,
+            Map<String, String> parameters,
+            RequestFields query,
+            RequestFields headers,
+            HttpBody body,
+            Caller caller) {
+        this(method, path, parameters, query, headers, body, caller, new Warnings());
+    }
+
     /** {@return a path parameter of the route} */
     public String parameter(String name) {
         String value = parameters.get(name);
