@@ -5,6 +5,7 @@ package io.fairlead.kv;
  * highest level that all members support. It is replicated and never decreases. A change that an earlier release would
  * apply differently needs a new level.
  *
+ * @see Feature
  * @see KvStore#featureLevel
  */
 public final class FeatureLevel {

@@ -115,8 +115,10 @@ public final class KvCommand {
                         AUTH,
                         TREE,
                         RAISE_FEATURE_LEVEL -> FeatureLevel.INITIAL;
-                case ATOMIC_WRITE, QUOTA_ALARM, SKIP_REVISIONS -> FeatureLevel.ATOMIC_WRITES;
-                case ACCESS -> FeatureLevel.RESOURCE_GRANTS;
+                case ATOMIC_WRITE -> Feature.ATOMIC_WRITES.level();
+                case QUOTA_ALARM -> Feature.ALARM_ORIGINS.level();
+                case SKIP_REVISIONS -> Feature.REVISION_SKIPS.level();
+                case ACCESS -> Feature.RESOURCE_GRANTS.level();
             };
         }
 

@@ -468,6 +468,11 @@ public final class KvStore {
         return featureLevel;
     }
 
+    /** {@return whether the {@linkplain #featureLevel feature level} includes a feature} */
+    public boolean supports(Feature feature) {
+        return feature.isAvailableAt(featureLevel);
+    }
+
     /**
      * Sets the listener that is called when the feature level increases, before any data of the new level is stored.
      *
@@ -499,7 +504,7 @@ public final class KvStore {
      * machine to enforce them. Returns the error, or empty if the write may be proposed.
      */
     public Optional<KvResult> checkProposal(MessageLite request) {
-        return featureLevel >= FeatureLevel.DEFAULT_LIMITS
+        return Feature.DEFAULT_LIMITS.isAvailableAt(featureLevel)
                 ? Optional.empty()
                 : new ProposalCheck(limits, this::storedSize).refusal(request);
     }

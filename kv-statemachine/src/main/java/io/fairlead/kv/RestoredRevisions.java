@@ -20,6 +20,17 @@ public final class RestoredRevisions {
         return byClock > revision ? byClock : revision + SKIPPED_IF_CLOCK_IS_BEHIND;
     }
 
+    /**
+     * {@return the revision above which the versions of documents and znodes continue after a restore; 0 if they
+     * continue to count} Without {@link Feature#REVISION_SKIPS}, some members may be of a release that always counts,
+     * unless the revision is clock-based, which such a release cannot have restored.
+     *
+     * @param lastSkipped the last revision that the restore has skipped
+     */
+    public static long versionFloor(long lastSkipped, int featureLevel) {
+        return Feature.REVISION_SKIPS.isAvailableAt(featureLevel) || isClockBased(lastSkipped) ? lastSkipped : 0;
+    }
+
     /** {@return whether a revision was created after such a restore} */
     public static boolean isClockBased(long revision) {
         return revision >= FIRST_CLOCK_BASED;

@@ -38,6 +38,7 @@ class ArchitectureTest {
     /** What every room may speak of. */
     private static final DescribedPredicate<JavaClass> WORDS = belongToAnyOf(
                     KeyRange.class,
+                    Feature.class,
                     FeatureLevel.class,
                     KvError.class,
                     KvOptions.class,

@@ -55,7 +55,7 @@ public final class RecoveryMarkers {
                     group,
                     KvCommand.Kind.RAISE_FEATURE_LEVEL,
                     RaiseFeatureLevelRequest.newBuilder()
-                            .setLevel(FeatureLevel.ATOMIC_WRITES)
+                            .setLevel(FeatureLevel.SUPPORTED)
                             .build());
             KvResult skipped = propose(group, KvCommand.Kind.SKIP_REVISIONS, SkipRevisionsRequest.getDefaultInstance());
             LOG.info(

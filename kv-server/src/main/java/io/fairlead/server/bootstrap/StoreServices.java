@@ -88,6 +88,7 @@ public record StoreServices(
                 new SlowCalls(
                         config.clients().slowCall(), consensus.latencies()::slowestStageSince, Clock.systemUTC()));
         startup.addComponent(replica::close);
+        replica.expectFeatureLevel();
         replica.staleReads().setDefaultMaxAge(AdapterContext.optionsOf(config).duration(RestModule.MAX_STALENESS));
         startup.addBackgroundTask(new DataAgeTracker(consensus, replica)::close);
         return new StoreServices(replica, tokens, selfPreservation, startCorruptionCheck(consensus, replica, startup));

@@ -1,6 +1,6 @@
 package io.fairlead.server.members;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.PublishMemberRequest;
@@ -182,7 +182,8 @@ public final class MembershipCoordinator {
 
     /** Whether all members can parse an address. Earlier releases know only a single {@code host:port}. */
     public static boolean canRecord(String address, int featureLevel) {
-        return featureLevel > FeatureLevel.INITIAL || !(address.contains(",") || address.contains("/"));
+        return Feature.MULTIPLE_PEER_URLS.isAvailableAt(featureLevel)
+                || !(address.contains(",") || address.contains("/"));
     }
 
     private CompletionStage<ByteBuffer> add(

@@ -2,10 +2,11 @@ package io.fairlead.server.replica;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
@@ -19,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Executes an {@link AtomicWriteRequest}: as one log entry, or as several during a rolling upgrade from a release that does not know
- * the command. In that case the transaction is still atomic, but a lease can be left over until it expires, the term is checked
- * before the write instead of at commit, {@code permission_keys} and {@code ignores_quota} have no effect, and a removal with a last
+ * the command. In that case the transaction is still atomic, but a lease can be left over until it expires, the term and
+ * {@code permission_keys} are checked before the write instead of at commit, {@code ignores_quota} has no effect, and a removal with a last
  * value is skipped if its key is written in between.
  *
  * <p><b>Threads:</b> any; nothing blocks.
@@ -34,9 +35,23 @@ public final class AtomicWrites {
      * @return the transaction's response; its header has the last revision that was made
      */
     public static CompletionStage<TxnResponse> execute(Replica replica, Caller caller, AtomicWriteRequest write) {
-        return replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES
+        return replica.supports(Feature.ATOMIC_WRITES)
                 ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, write).thenApply(AtomicWrites::response)
-                : executeInSteps(replica, caller, write);
+                : executeInSteps(replica, stepCaller(replica, caller, write), write);
+    }
+
+    /** Executes a write that has only a transaction, and returns a rejection as a result. */
+    public static CompletionStage<KvResult> submit(Replica replica, Caller caller, AtomicWriteRequest write) {
+        return replica.supports(Feature.ATOMIC_WRITES)
+                ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, write)
+                : replica.write(stepCaller(replica, caller, write), KvCommand.Kind.TXN, write.getTxn());
+    }
+
+    /** A plain transaction has no permission keys, so the server writes what only they would allow. */
+    private static Caller stepCaller(Replica replica, Caller caller, AtomicWriteRequest write) {
+        return replica.allows(caller, Need.of(write)) && !replica.allows(caller, Need.of(write.getTxn()))
+                ? Caller.SERVER
+                : caller;
     }
 
     private static TxnResponse response(KvResult result) {

@@ -1,7 +1,7 @@
 package io.fairlead.server.replica;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
@@ -86,7 +86,7 @@ public final class Authenticator {
     /** {@return the SASL secret to store with a new password; empty if none is stored} */
     @Internal
     public ByteString saslSecret(String name, String password, ByteString bcryptHash) {
-        return storesSaslSecrets && replica.featureLevel() >= FeatureLevel.ZOOKEEPER_SECURITY
+        return storesSaslSecrets && replica.supports(Feature.ZOOKEEPER_SECURITY)
                 ? SaslSecrets.create(name, password, bcryptHash)
                 : ByteString.EMPTY;
     }

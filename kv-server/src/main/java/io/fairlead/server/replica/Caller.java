@@ -98,6 +98,14 @@ public interface Caller {
     default void noteWrite() {}
 
     /**
+     * {@return why this request could not wait for a new cluster's feature level; null if it could} Its writes fail with
+     * this error, because they may have been prepared for too low a level.
+     */
+    default @Nullable Throwable featureLevelFailure() {
+        return null;
+    }
+
+    /**
      * Declares that the request is about to wait for a change, so that its memory counts as a subscription from now on.
      * Throws a {@code LimitExceededException} if there is no memory for it. {@link LongPoll} calls this.
      *

@@ -69,6 +69,11 @@ public abstract class ForwardingCaller implements Caller {
     }
 
     @Override
+    public @Nullable Throwable featureLevelFailure() {
+        return delegate.featureLevelFailure();
+    }
+
+    @Override
     public void reserveForWait(long keptBytes) {
         delegate.reserveForWait(keptBytes);
     }

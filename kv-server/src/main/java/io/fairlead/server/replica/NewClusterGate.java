@@ -1,64 +1,80 @@
 package io.fairlead.server.replica;
 
 import io.fairlead.kv.FeatureLevel;
-import io.fairlead.kv.auth.Need;
-import io.fairlead.server.replica.Replica.Freshness;
-import io.fairlead.server.replica.Replica.Length;
-import java.time.Duration;
+import io.fairlead.kv.KvStore;
+import io.fairlead.server.common.Failures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Delays the first requests to a new cluster, which raises its feature level just after its first election. Before
- * that, requests would follow the rules of the earlier release: for example, a password would get no SASL secret.
+ * Delays the first writes and linearizable reads of all protocols until a new cluster has raised its feature level,
+ * which it does just after its first election. Before that, requests would use the fallbacks for earlier releases: for
+ * example, a password would get no SASL secret.
  *
  * <p><b>Threads:</b> any.
  */
 final class NewClusterGate {
-    /** The level stays low while a member runs an earlier release. Requests then wait only once. */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+    /** The level stays low while a member runs an earlier release. Requests then wait only once, for 5 seconds. */
+    private static final int MAX_POLLS = 500;
 
     private static final Executor NEXT_POLL =
             CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
-    private static final CompletionStage<Boolean> PASSED = CompletableFuture.completedFuture(true);
 
-    private final Replica replica;
-    private volatile boolean isOpen;
+    private final KvStore store;
+    private final Barriers barriers;
+    private final Refusals refusals;
+    private final AtomicBoolean isPolling = new AtomicBoolean();
+    private volatile CompletableFuture<Boolean> opened = CompletableFuture.completedFuture(true);
 
-    NewClusterGate(Replica replica, boolean isStoreEmpty) {
-        this.replica = replica;
-        this.isOpen = !isStoreEmpty;
+    /** Creates an open gate. */
+    NewClusterGate(KvStore store, Barriers barriers, Refusals refusals) {
+        this.store = store;
+        this.barriers = barriers;
+        this.refusals = refusals;
     }
 
-    /** Fails if no leader is elected in time: a request that continued could still commit with the earlier rules. */
+    /** Closes the gate, unless the store shows that the cluster is not new. */
+    void close() {
+        if (store.currentRevision() <= 1) {
+            opened = new CompletableFuture<>();
+        }
+    }
+
+    /** The first raise goes to the highest level that all members support, so no further one is to be expected. */
+    boolean isOpen() {
+        return store.featureLevel() > FeatureLevel.INITIAL || opened.isDone();
+    }
+
+    /** Waits for a leader and then for the level. Fails if no leader is elected in time. */
     CompletionStage<Boolean> pass() {
         if (isOpen()) {
-            return PASSED;
+            return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> passed = new CompletableFuture<>();
-        var unused = replica.read(Caller.SERVER, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> true)
-                .whenComplete((hasLeader, failure) -> {
-                    if (failure == null) {
-                        poll(passed, replica.nanoTime() + MAX_WAIT.toNanos());
-                    } else {
-                        passed.completeExceptionally(failure);
-                    }
-                });
-        return passed;
+        return barriers.begin()
+                .handle((index, failure) -> failure == null
+                        ? opened()
+                        : CompletableFuture.<Boolean>failedFuture(
+                                refusals.recordFailedBarrier(Failures.unwrap(failure))))
+                .thenCompose(next -> next);
     }
 
-    boolean isOpen() {
-        return isOpen || replica.featureLevel() >= FeatureLevel.SUPPORTED;
+    /** Waits for the level. Call it only after a read barrier, so that the wait for a leader does not use up the timeout. */
+    CompletionStage<Boolean> opened() {
+        if (!isPolling.getAndSet(true)) {
+            poll(MAX_POLLS);
+        }
+        return opened;
     }
 
-    private void poll(CompletableFuture<Boolean> passed, long deadlineNanos) {
-        if (isOpen() || replica.nanoTime() - deadlineNanos >= 0) {
-            isOpen = true;
-            passed.complete(true);
+    private void poll(int remaining) {
+        // Keys at the initial level come from members that did not wait, so the cluster is not new.
+        if (isOpen() || store.currentRevision() > 1 || remaining == 0) {
+            opened.complete(true);
         } else {
-            NEXT_POLL.execute(() -> poll(passed, deadlineNanos));
+            NEXT_POLL.execute(() -> poll(remaining - 1));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.fairlead.server.replica;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
@@ -184,7 +185,7 @@ public final class Replica implements AutoCloseable {
         this.clock = clock;
         this.maxRequestBytes = maxRequestBytes;
         this.slowCalls = slowCalls;
-        this.newClusterGate = new NewClusterGate(this, store.currentRevision() <= 1);
+        this.newClusterGate = new NewClusterGate(store, barriers, refusals);
     }
 
     /**
@@ -250,7 +251,11 @@ public final class Replica implements AutoCloseable {
         if (isTooLarge(request)) {
             return CompletableFuture.failedFuture(tooLargeError(request));
         }
-        if (kind.featureLevel() > featureLevel() && !newClusterGate.isOpen()) {
+        Throwable levelFailure = caller.featureLevelFailure();
+        if (levelFailure != null) {
+            return CompletableFuture.failedFuture(Failures.unwrap(levelFailure));
+        }
+        if (!newClusterGate.isOpen()) {
             return newClusterGate.pass().thenCompose(open -> submitWrite(caller, kind, request));
         }
         if (kind.featureLevel() > featureLevel()) {
@@ -317,7 +322,7 @@ public final class Replica implements AutoCloseable {
                 ReplicaException.Reason.TOO_LARGE,
                 true,
                 "the request is larger than " + documentSizes().limitOf(write) + " bytes (--max-request-bytes)"
-                        + (featureLevel() < FeatureLevel.ATOMIC_WRITES
+                        + (!supports(Feature.ATOMIC_WRITES)
                                 ? "; documents may be larger once all members are upgraded"
                                 : "")));
     }
@@ -476,6 +481,8 @@ public final class Replica implements AutoCloseable {
                 if (failure != null) {
                     recordIfSlow(caller, request, done.startNanos);
                     done.completeExceptionally(refusals.recordFailedBarrier(failure));
+                } else if (!newClusterGate.isOpen()) {
+                    var unused = newClusterGate.opened().thenRun(() -> read(caller, length, read, done));
                 } else if (store.awaitsRevisionSkip()) {
                     // Any command makes the revision final. What is derived from the provisional one could be used
                     // twice.
@@ -914,9 +921,20 @@ public final class Replica implements AutoCloseable {
         return members.featureLevel();
     }
 
+    /** {@return whether the cluster's {@link #featureLevel} includes a feature} */
+    public boolean supports(Feature feature) {
+        return feature.isAvailableAt(featureLevel());
+    }
+
+    /** Makes requests wait until a new cluster has raised its feature level. To be called before clients are served. */
+    @Internal
+    public void expectFeatureLevel() {
+        newClusterGate.close();
+    }
+
     /**
-     * Waits briefly for a new cluster to raise its {@link #featureLevel}. To be called before a request that depends on the
-     * level is prepared. The stage fails with a {@link ReplicaException} if no leader is elected in time.
+     * Waits as writes and linearizable reads do for a new cluster's {@link #featureLevel}. It is for requests that choose
+     * their format before either. The stage fails with a {@link ReplicaException} if no leader is elected in time.
      */
     @Internal
     public CompletionStage<?> awaitInitialFeatureLevel() {

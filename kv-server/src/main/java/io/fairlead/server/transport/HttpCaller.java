@@ -26,6 +26,7 @@ final class HttpCaller implements Caller {
     private boolean isDone;
     private volatile boolean isCancelled;
     private volatile boolean hasWritten;
+    private volatile @Nullable Throwable featureLevelFailure;
     private volatile RetainedVersions.@Nullable Version versionRead;
     private @Nullable Runnable onCancelled;
 
@@ -95,6 +96,15 @@ final class HttpCaller implements Caller {
     @Override
     public void noteWrite() {
         hasWritten = true;
+    }
+
+    @Override
+    public @Nullable Throwable featureLevelFailure() {
+        return featureLevelFailure;
+    }
+
+    void setFeatureLevelFailure(@Nullable Throwable failure) {
+        featureLevelFailure = failure;
     }
 
     /** Whether a write of this request has changed the store, or may still do so. */

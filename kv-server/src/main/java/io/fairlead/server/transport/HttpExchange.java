@@ -163,7 +163,10 @@ final class HttpExchange {
         } else {
             // Some requests need no leader. The others report its absence in the terms of their protocol.
             step(
-                    () -> dispatcher.replica().awaitInitialFeatureLevel().handle((any, noLeader) -> body),
+                    () -> dispatcher.replica().awaitInitialFeatureLevel().handle((any, noLeader) -> {
+                        caller.setFeatureLevelFailure(noLeader);
+                        return body;
+                    }),
                     same -> handle(same, maxBytes));
         }
     }

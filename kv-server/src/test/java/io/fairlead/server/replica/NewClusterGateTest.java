@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
@@ -94,12 +97,27 @@ class NewClusterGateTest {
     }
 
     @Test
-    void a_write_of_a_higher_level_that_is_prepared_before_the_election_succeeds() {
+    void writes_and_linearizable_reads_before_the_election_wait_for_the_level() {
         try (Server first = start(0, 3000)) {
-            var written = first.replica()
-                    .write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance());
+            Replica replica = first.replica();
+            var written =
+                    replica.write(Caller.SERVER, KvCommand.Kind.ATOMIC_WRITE, AtomicWriteRequest.getDefaultInstance());
+            // A ZooKeeper session starts with such a write, and a Nacos registration with such a read.
+            var levelAtWrite = replica.write(
+                            Caller.SERVER,
+                            KvCommand.Kind.LEASE_GRANT,
+                            LeaseGrantRequest.newBuilder().setID(1).setTTL(60).build())
+                    .thenApply(result -> replica.featureLevel());
+            var levelAtRead = replica.read(
+                    Caller.SERVER,
+                    Need.NOTHING,
+                    Replica.Freshness.LINEARIZABLE,
+                    Replica.Length.SHORT,
+                    KvStore::featureLevel);
             try (Server second = start(1, 3000)) {
                 assertThat(written.toCompletableFuture().join().isError()).isFalse();
+                assertThat(levelAtWrite.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);
+                assertThat(levelAtRead.toCompletableFuture().join()).isEqualTo(FeatureLevel.SUPPORTED);
                 assertThat(second.led()).isDone();
             }
         }

@@ -1,6 +1,6 @@
 package io.fairlead.kv.apply;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.AlarmMember;
@@ -67,7 +67,7 @@ public final class AlarmExecutor {
         store.alarms().set(alarms);
         if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE
                 && request.getAlarm() == AlarmType.NOSPACE
-                && store.featureLevel().current().number() >= FeatureLevel.ATOMIC_WRITES) {
+                && store.featureLevel().supports(Feature.ALARM_ORIGINS)) {
             store.alarms()
                     .setOrigin(AlarmOrigin.newBuilder()
                             .setMember(request.getMemberID())

@@ -3,7 +3,7 @@ package io.fairlead.kv.apply;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
@@ -62,12 +62,7 @@ public final class TreeExecutor {
 
             @Override
             public long restoredRevision() {
-                long last = keys.skipped().last();
-                // Members of the previous release would go on counting; a cluster that follows the clock has none.
-                return store.featureLevel().current().number() >= FeatureLevel.ATOMIC_WRITES
-                                || RestoredRevisions.isClockBased(last)
-                        ? last
-                        : 0;
+                return RestoredRevisions.versionFloor(keys.skipped().last(), featureLevel());
             }
         };
     }
@@ -79,7 +74,7 @@ public final class TreeExecutor {
      * @param user who has sent the writes; empty for the server, or if authentication is disabled
      */
     public KvResult execute(TreeRequest request, String user, boolean isAwaited) {
-        String writer = store.featureLevel().current().number() >= FeatureLevel.RESOURCE_GRANTS ? user : "";
+        String writer = store.featureLevel().supports(Feature.RESOURCE_GRANTS) ? user : "";
         TreeResponse.Builder response = TreeResponse.newBuilder();
         int refusal = refusal(request);
         long bytes = 0;

@@ -1,6 +1,6 @@
 package io.fairlead.kv.space;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
@@ -141,7 +141,7 @@ final class QuotaAlarm {
     }
 
     private void change(AlarmOrigin origin, boolean clears) {
-        ByteBuffer command = store.featureLevel() >= FeatureLevel.ATOMIC_WRITES
+        ByteBuffer command = store.supports(Feature.ALARM_ORIGINS)
                 ? KvCommand.encode(
                         KvCommand.Kind.QUOTA_ALARM,
                         KvCommand.Origin.NONE,

@@ -1,5 +1,6 @@
 package io.fairlead.kv.table;
 
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
@@ -36,6 +37,11 @@ public final class FeatureLevelTable {
     /** The level after all commands so far, committed or not. */
     public Level current() {
         return current;
+    }
+
+    /** Whether the next command may use a feature. */
+    public boolean supports(Feature feature) {
+        return feature.isAvailableAt(current.number);
     }
 
     /** Raises the level; does nothing if it is that high already. */

@@ -1,7 +1,7 @@
 package io.fairlead.kv.table;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
@@ -87,7 +87,7 @@ public final class LimitTable implements KeyAccount {
 
     /** Whether the default limits apply. Members of an earlier release would accept what they refuse. */
     public boolean hasDefaults() {
-        return featureLevel.current().number() >= FeatureLevel.DEFAULT_LIMITS;
+        return featureLevel.supports(Feature.DEFAULT_LIMITS);
     }
 
     /** Begins to check the puts of one write. */

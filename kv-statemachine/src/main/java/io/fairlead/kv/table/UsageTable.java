@@ -1,6 +1,6 @@
 package io.fairlead.kv.table;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.limit.Usage;
@@ -56,7 +56,7 @@ final class UsageTable {
 
     /** Adds the changes to the batch that ends a command, never to a partial batch that a crash would take back. */
     void write(int featureLevel) {
-        if (featureLevel >= FeatureLevel.DEFAULT_LIMITS && !unwritten.isEmpty()) {
+        if (Feature.DEFAULT_LIMITS.isAvailableAt(featureLevel) && !unwritten.isEmpty()) {
             for (DefaultLimit limit : unwritten) {
                 Usage usage = limits.usage(limit);
                 ByteBuffer record = ByteBuffer.allocate(2 * Long.BYTES)

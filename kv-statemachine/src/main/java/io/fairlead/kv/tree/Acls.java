@@ -1,6 +1,6 @@
 package io.fairlead.kv.tree;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.tree.TreeException.Reason;
@@ -65,7 +65,7 @@ public final class Acls {
         return range != null && client != null && range.contains(client);
     }
 
-    /** Whether an entry or identity is unknown below {@link FeatureLevel#ZOOKEEPER_SECURITY}. */
+    /** Whether an entry or identity is unknown without {@link Feature#ZOOKEEPER_SECURITY}. */
     static boolean needsLevel2(ZnodeAcl entry) {
         return switch (entry.getScheme()) {
             case "sasl", "x509" -> true;

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TreeOpResult;
@@ -152,7 +153,7 @@ public final class TreeEdit {
 
     /** Whether members of the previous release may apply the same command. */
     private boolean hasOldRules() {
-        return stored.featureLevel() < FeatureLevel.ZOOKEEPER_SECURITY;
+        return !Feature.ZOOKEEPER_SECURITY.isAvailableAt(stored.featureLevel());
     }
 
     private static String tenDigits(int number) {

@@ -9,7 +9,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -98,8 +98,8 @@ final class ConsulSessionStore {
             long ttlSeconds,
             long lockDelayMillis,
             boolean deletes) {
-        boolean isUpgraded = replica.featureLevel() >= FeatureLevel.RESOURCE_GRANTS;
-        if (!isUpgraded && !place.terms().bindings().isEmpty()) {
+        boolean hasBindings = replica.supports(Feature.CONSUL_SESSION_BINDINGS);
+        if (!hasBindings && !place.terms().bindings().isEmpty()) {
             throw new WebException(
                     400,
                     "Checks, NodeChecks and ServiceChecks of a session need feature level 2; finish the upgrade of all members");
@@ -107,7 +107,7 @@ final class ConsulSessionStore {
         String id = new UUID(replica.randomId(), replica.randomId()).toString();
         long lease = ttlSeconds == 0 ? 0 : replica.randomId();
         long restLease = ttlSeconds == 0 || lockDelayMillis == 0 ? 0 : replica.randomId();
-        String owner = isUpgraded ? replica.user(caller) : "";
+        String owner = hasBindings ? replica.user(caller) : "";
         ConsulSession session = new ConsulSession(
                 id,
                 name,
@@ -119,7 +119,7 @@ final class ConsulSessionStore {
                 restLease,
                 0,
                 owner,
-                isUpgraded ? place.terms() : null,
+                hasBindings ? place.terms() : null,
                 false);
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
         grant(write, lease, ttlSeconds * TTL_MULTIPLIER);

@@ -4,7 +4,6 @@ import static io.fairlead.server.replica.StoreOps.put;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
@@ -68,9 +67,8 @@ final class KvTxnExecutor {
                             use.accept(snapshot);
                             KvTxnEvaluation evaluation =
                                     new KvTxnEvaluation(layout, snapshot, operations, key -> false, memory);
-                            boolean isUpgraded = replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
-                            KvTxnTranslator writes =
-                                    new KvTxnTranslator(layout, snapshot, operations, evaluation, isUpgraded, false);
+                            KvTxnTranslator writes = new KvTxnTranslator(
+                                    layout, snapshot, operations, evaluation, replica.featureLevel(), false);
                             TxnRequest txn = writes.isEmpty() ? TxnRequest.getDefaultInstance() : writes.txn();
                             return plan.add(List.of(toWrite(operations, txn)));
                         },
@@ -224,8 +222,8 @@ final class KvTxnExecutor {
                 || (catalog != null && !catalog.result().failures().isEmpty())) {
             return completedFuture(Optional.of(evaluation.result()));
         }
-        boolean isUpgraded = replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
-        KvTxnTranslator writes = new KvTxnTranslator(layout, snapshot, operations, evaluation, isUpgraded, isRetry);
+        KvTxnTranslator writes =
+                new KvTxnTranslator(layout, snapshot, operations, evaluation, replica.featureLevel(), isRetry);
         if (writes.isEmpty() && (catalog == null || catalog.isEmpty())) {
             return completedFuture(Optional.of(evaluation.result()));
         }
@@ -250,7 +248,7 @@ final class KvTxnExecutor {
                         .setIgnoresQuota(
                                 keys.getIgnoresQuota() && catalog.write().getIgnoresQuota())
                         .build();
-        return AtomicWrites.execute(replica, effectiveCaller(caller, write, isUpgraded), write)
+        return AtomicWrites.execute(replica, caller, write)
                 .thenApplyAsync(
                         response -> !response.getSucceeded()
                                 ? Optional.empty()
@@ -288,14 +286,6 @@ final class KvTxnExecutor {
                 .flatMap(operation -> layout.valueRanges(operation.key(), operation.isTreeOperation()).stream())
                 .forEach(range -> write.addPermissionKeys(ConsulKvSnapshot.startOf(range)));
         return write.build();
-    }
-
-    /** Members of the previous release ignore the permission keys, and would deny a user the companion records. */
-    private Caller effectiveCaller(Caller caller, AtomicWriteRequest write, boolean isUpgraded) {
-        boolean lacksOnlyCompanions = !isUpgraded
-                && replica.allows(caller, Need.of(write))
-                && !replica.allows(caller, Need.of(write.getTxn()));
-        return lacksOnlyCompanions ? Caller.SERVER : caller;
     }
 
     /** Re-evaluates the operations on the records that the committed transaction read before it wrote. */

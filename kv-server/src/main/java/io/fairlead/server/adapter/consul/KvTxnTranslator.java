@@ -15,6 +15,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.DeleteRangeRequest;
@@ -46,7 +47,7 @@ final class KvTxnTranslator {
     /**
      * Translates operations that have succeeded on a snapshot.
      *
-     * @param storesLastWrite whether all members read {@link LastWrite}
+     * @param featureLevel the cluster's level, which decides whether all members read {@link LastWrite}
      * @param isRetry whether an earlier attempt failed with a conflict
      */
     KvTxnTranslator(
@@ -54,11 +55,11 @@ final class KvTxnTranslator {
             ConsulKvSnapshot snapshot,
             List<KvOperation> operations,
             KvTxnEvaluation evaluation,
-            boolean storesLastWrite,
+            int featureLevel,
             boolean isRetry) {
         this.layout = layout;
         this.snapshot = snapshot;
-        this.storesLastWrite = storesLastWrite;
+        this.storesLastWrite = Feature.CONSUL_KEY_FLAGS.isAvailableAt(featureLevel);
         repeatsValues = isRetry
                 && operations.stream()
                                 .mapToLong(operation -> operation.value().size())

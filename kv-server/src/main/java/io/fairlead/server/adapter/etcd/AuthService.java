@@ -334,9 +334,8 @@ final class AuthService {
             return;
         }
         responder.sendResult(
-                replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> true)
-                        .thenCompose(authorized -> replica.awaitInitialFeatureLevel())
-                        .thenCompose(settled -> authenticator.hashPassword(caller, password))
+                replica.read(caller, Need.ROOT, Freshness.LINEARIZABLE, Length.SHORT, store -> true)
+                        .thenCompose(authorized -> authenticator.hashPassword(caller, password))
                         .thenCompose(hashed -> replica.write(
                                 caller,
                                 KvCommand.Kind.AUTH,

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -201,7 +201,7 @@ public final class KeysRoutes {
                 .setTxn(all)
                 .setIgnoresQuota(mutation.isDeletion())
                 .addPermissionKeys(ByteString.copyFromUtf8(mutation.key));
-        if (replica.featureLevel() < FeatureLevel.ATOMIC_WRITES && !replica.allows(caller, Need.of(all.build()))) {
+        if (!replica.supports(Feature.ETCD2_HIERARCHY_CHECKS) && !replica.allows(caller, Need.of(all.build()))) {
             write.setTxn(own);
         }
         return AtomicWrites.execute(replica, caller, write.build());

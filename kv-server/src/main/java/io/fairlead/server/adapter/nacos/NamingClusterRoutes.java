@@ -3,7 +3,7 @@ package io.fairlead.server.adapter.nacos;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.replica.Replica;
 import java.util.concurrent.CompletionStage;
@@ -56,7 +56,7 @@ record NamingClusterRoutes(Replica replica, NacosCatalog catalog) {
                 (int) request.form().number("checkPort", 80, -1, 65535),
                 NamingParams.requiredFlag(request, "useInstancePort4Check"),
                 NamingParams.metadata(request));
-        if (!settings.headers().isEmpty() && replica.featureLevel() < FeatureLevel.ATOMIC_WRITES) {
+        if (!settings.headers().isEmpty() && !replica.supports(Feature.NACOS_CHECK_HEADERS)) {
             throw new WebException(400, "the headers of healthChecker need feature level 2; upgrade all members");
         }
         return settings;

@@ -1,6 +1,6 @@
 package io.fairlead.server.adapter.zookeeper;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.proto.ZnodeAcl;
 import io.fairlead.kv.tree.Acls;
 import io.fairlead.server.limits.MemoryBudget;
@@ -79,7 +79,7 @@ final class AclIdentities {
 
     /** Members of the previous release would reject an {@code auth} entry that stands for a scheme that they lack. */
     List<ZnodeAcl> usableAt(int featureLevel) {
-        return featureLevel >= FeatureLevel.ZOOKEEPER_SECURITY
+        return Feature.ZOOKEEPER_SECURITY.isAvailableAt(featureLevel)
                 ? identities
                 : identities.stream()
                         .filter(who ->

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
@@ -289,7 +289,7 @@ final class TreeCache {
     CompletionStage<?> writeEach(long term, List<TreeOp> ops) {
         TreeRequest.Builder request = TreeRequest.newBuilder()
                 .addIdentities(Acls.ROOT)
-                .setTerm(replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES ? term : 0);
+                .setTerm(replica.supports(Feature.ZOOKEEPER_FENCING) ? term : 0);
         int bytes = 0;
         for (int i = 0; i < ops.size() && bytes < 64 << 10; i++) {
             request.addWrites(TreeWrite.newBuilder().addOps(ops.get(i)));

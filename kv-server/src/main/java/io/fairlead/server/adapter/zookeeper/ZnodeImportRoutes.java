@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.RestoredRevisions;
 import io.fairlead.kv.auth.Need;
@@ -200,10 +200,10 @@ record ZnodeImportRoutes(Replica replica, TreeCache treeCache, ZooKeeperOptions 
     }
 
     private void requireFeatureLevel() {
-        if (replica.featureLevel() < FeatureLevel.ATOMIC_WRITES) {
+        if (!replica.supports(Feature.ZNODE_IMPORT)) {
             throw new WebException(
                     409,
-                    "an import needs feature level " + FeatureLevel.ATOMIC_WRITES + ", the cluster has "
+                    "an import needs feature level " + Feature.ZNODE_IMPORT.level() + ", the cluster has "
                             + replica.featureLevel() + "; upgrade all members");
         }
     }

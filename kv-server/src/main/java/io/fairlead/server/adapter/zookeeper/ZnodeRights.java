@@ -1,7 +1,7 @@
 package io.fairlead.server.adapter.zookeeper;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
@@ -137,7 +137,7 @@ record ZnodeRights(Rights rights, ServiceNodeCodec services) {
 
     /** Adds what the store needs to know to authorize a write by more than the keys of its nodes. */
     TreeWrite annotate(TreeWrite write, int featureLevel) {
-        if (rights.isRoot() || featureLevel < FeatureLevel.RESOURCE_GRANTS) {
+        if (rights.isRoot() || !Feature.RESOURCE_GRANTS.isAvailableAt(featureLevel)) {
             return write;
         }
         TreeWrite.Builder annotated = TreeWrite.newBuilder();

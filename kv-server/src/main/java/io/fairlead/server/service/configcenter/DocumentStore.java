@@ -1,7 +1,6 @@
 package io.fairlead.server.service.configcenter;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
@@ -200,10 +199,8 @@ final class DocumentStore {
                 .filter(number -> number > 0)
                 .sorted()
                 .toList();
-        boolean mayJump =
-                replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES || RestoredRevisions.isClockBased(restored);
         int obsolete = Math.max(0, Math.min(MAX_TRIMMED, numbers.size() + 1 - ConfigChange.KEPT_VERSIONS));
-        long highest = mayJump ? restored : 0;
+        long highest = RestoredRevisions.versionFloor(restored, replica.featureLevel());
         for (long number : numbers) {
             if (number > highest && (number <= MAX_VERSION_NUMBER || number == highest + 1)) {
                 highest = number;

@@ -1,7 +1,7 @@
 package io.fairlead.server.service.healthcheck;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
@@ -128,7 +128,7 @@ final class ProberRoster {
     }
 
     private boolean isShared() {
-        return replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
+        return replica.supports(Feature.SHARED_PROBING);
     }
 
     private void tick() {

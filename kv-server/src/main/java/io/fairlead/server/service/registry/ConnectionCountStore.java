@@ -1,9 +1,7 @@
 package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.auth.Need;
@@ -16,6 +14,7 @@ import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.kv.watch.WatchStream;
 import io.fairlead.server.limits.MalformedRecords;
+import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -80,9 +79,7 @@ final class ConnectionCountStore implements WatchListener {
                 .build();
         AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().addPermissionKeys(key.storeKey());
         write.getTxnBuilder().addSuccessBuilder().setRequestPut(request);
-        CompletionStage<KvResult> written = replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES
-                ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, write.build())
-                : replica.write(caller, KvCommand.Kind.PUT, request);
+        CompletionStage<KvResult> written = AtomicWrites.submit(replica, caller, write.build());
         return written.thenAccept(result -> {
             // The heartbeat that carries the report has succeeded, and must not look as if it had failed.
             if (!result.exceededLimits().isEmpty()) {

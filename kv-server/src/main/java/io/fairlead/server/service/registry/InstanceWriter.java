@@ -2,7 +2,7 @@ package io.fairlead.server.service.registry;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.FeatureLevel;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -76,10 +76,10 @@ final class InstanceWriter {
 
     /** Whether overrides are stored apart from the reported values, which needs feature level 2. */
     boolean separatesOverrides() {
-        return replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES;
+        return replica.supports(Feature.INSTANCE_OVERRIDES);
     }
 
-    /** A restored backup can have separate overrides before its cluster has raised the level again. */
+    /** An earlier release restored backups at level 1, although they can have separate overrides. */
     boolean separatesOverrides(StoredInstance stored) {
         return separatesOverrides() || stored.retainedRevision() != 0;
     }
@@ -286,7 +286,7 @@ final class InstanceWriter {
                                     : completedFuture(Optional.empty()))
                     .thenApply(result -> result.orElse(UpdateResult.NONE));
         }
-        if (replica.featureLevel() >= FeatureLevel.ATOMIC_WRITES) {
+        if (separatesOverrides()) {
             return runUntilDone(key, attempt);
         }
         // The cluster may have raised its level already. An override that is written in the old form would not last.
