@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.chaos.input.Decoder;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
@@ -55,10 +56,11 @@ public final class SpringInput {
                                         SpringEnvironment.parse("orders", "prod"),
                                         "public",
                                         file -> file.name().equals(name) ? version : null,
-                                        meter)
+                                        meter,
+                                        new Warnings())
                                 .load((document, source) -> sources.add(source));
                         for (String format : List.of("json", "yml", "properties")) {
-                            var unused = ConfigFileRenderer.render(sources, format, true, memory);
+                            var unused = ConfigFileRenderer.render(sources, format, true, memory, new Warnings());
                         }
                     } catch (LimitExceededException e) {
                         throw new WebException(413, e.getMessage());

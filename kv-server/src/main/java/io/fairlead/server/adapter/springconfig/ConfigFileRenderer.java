@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
@@ -45,19 +47,25 @@ final class ConfigFileRenderer {
     private ConfigFileRenderer() {}
 
     /** Replaces placeholders with the values of the sources, which are ordered from the highest precedence. */
-    static UnaryOperator<String> placeholders(List<PropertySource> sources, ExpansionMeter meter) {
+    static UnaryOperator<String> placeholders(
+            List<PropertySource> sources, ExpansionMeter meter, Consumer<String> onCycle) {
         Map<String, Object> values = new HashMap<>();
         sources.forEach(source -> source.source().forEach(values::putIfAbsent));
-        return new Placeholders(values::get, meter)::resolve;
+        return new Placeholders(values::get, meter, onCycle)::resolve;
     }
 
     /** Renders the file; {@code type} is its extension. */
     static HttpBody render(
-            List<PropertySource> sources, String type, boolean resolvesPlaceholders, MemoryBudget memory) {
+            List<PropertySource> sources,
+            String type,
+            boolean resolvesPlaceholders,
+            MemoryBudget memory,
+            Warnings warnings) {
         boolean isYaml = type.startsWith("y");
         try (ExpansionMeter meter = new ExpansionMeter(memory);
                 ResponseBuffer buffer = new ResponseBuffer(memory)) {
-            UnaryOperator<String> resolver = resolvesPlaceholders ? placeholders(sources, meter) : text -> text;
+            UnaryOperator<String> resolver =
+                    resolvesPlaceholders ? placeholders(sources, meter, warnings::add) : text -> text;
             Map<String, Object> settings = new LinkedHashMap<>();
             merge(sources, !type.equals("properties")).forEach((name, value) -> {
                 Object resolved = value instanceof String text ? resolver.apply(text) : value;

@@ -1,9 +1,9 @@
 package io.fairlead.server.adapter.springconfig;
 
-import io.fairlead.server.api.http.WebException;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +16,32 @@ import org.jspecify.annotations.Nullable;
 final class Placeholders {
     private final Function<String, @Nullable Object> values;
     private final ExpansionMeter meter;
+    private final Consumer<String> warn;
     private final Set<String> resolving = new HashSet<>();
 
-    Placeholders(Function<String, @Nullable Object> values, ExpansionMeter meter) {
+    private static final class CycleException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        CycleException(String name) {
+            super("the placeholder ${" + name + "} refers to itself", null, false, false);
+        }
+    }
+
+    /** {@code warn} is told of a placeholder that refers to itself. The text that contains it stays unchanged. */
+    Placeholders(Function<String, @Nullable Object> values, ExpansionMeter meter, Consumer<String> warn) {
+        this.warn = warn;
         this.values = values;
         this.meter = meter;
     }
 
     String resolve(String text) {
-        return resolve(text, 0);
+        try {
+            return resolve(text, 0);
+        } catch (CycleException e) {
+            resolving.clear();
+            warn.accept(String.valueOf(e.getMessage()));
+            return text;
+        }
     }
 
     private String resolve(String text, int depth) {
@@ -104,7 +121,7 @@ final class Placeholders {
             return null;
         }
         if (!resolving.add(name)) {
-            throw new WebException(400, "the placeholder ${" + name + "} refers to itself");
+            throw new CycleException(name);
         }
         String resolved = resolve(value.toString(), depth);
         resolving.remove(name);

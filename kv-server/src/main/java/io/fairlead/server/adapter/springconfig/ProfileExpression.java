@@ -1,12 +1,14 @@
 package io.fairlead.server.adapter.springconfig;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Evaluates a Spring profile expression, such as {@code prod & (eu | !cloud)}. */
 final class ProfileExpression {
     private final String text;
     private final List<String> active;
     private int position;
+    private boolean isMalformed;
 
     private ProfileExpression(String text, List<String> active) {
         this.text = text;
@@ -16,38 +18,32 @@ final class ProfileExpression {
     /**
      * Whether the active profiles satisfy the expression.
      *
-     * @throws IllegalArgumentException if it is malformed
+     * @param warn is told if it is malformed; {@code a & b | c} then means {@code a & (b | c)}
      * @throws LimitExceededException if it exceeds the length limit, which bounds the parser's recursion
      */
-    static boolean matches(String expression, List<String> active) {
+    static boolean matches(String expression, List<String> active, Consumer<String> warn) {
         SpringLimits.PROFILE_EXPRESSION.check(expression.length());
         ProfileExpression parser = new ProfileExpression(expression, active);
-        boolean result = parser.parseExpression();
-        if (parser.position < expression.length()) {
-            throw parser.malformed();
+        boolean result = parser.parseExpression(' ');
+        if (parser.isMalformed || parser.position < expression.length()) {
+            warn.accept("malformed profile expression '" + expression
+                    + "'; each operator needs its operands, and mixing & and | needs parentheses");
         }
         return result;
     }
 
-    private boolean parseExpression() {
-        boolean result = parseOperand();
-        boolean isConjunction = false;
-        while (consume('&')) {
-            isConjunction = true;
-            result &= parseOperand();
+    /** {@code previous} is the operator before the expression, or a space. */
+    private boolean parseExpression(char previous) {
+        boolean left = parseOperand();
+        if (consume('&')) {
+            isMalformed |= previous == '|';
+            return parseExpression('&') && left;
         }
-        while (!isConjunction && consume('|')) {
-            result |= parseOperand();
+        if (consume('|')) {
+            isMalformed |= previous == '&';
+            return parseExpression('|') || left;
         }
-        if (position < text.length() && text.charAt(position) != ')') {
-            throw malformed();
-        }
-        return result;
-    }
-
-    private IllegalArgumentException malformed() {
-        return new IllegalArgumentException("malformed profile expression '" + text
-                + "'; each operator needs its operands, and mixing & and | needs parentheses");
+        return left;
     }
 
     private boolean parseOperand() {
@@ -55,7 +51,7 @@ final class ProfileExpression {
             return !parseOperand();
         }
         if (consume('(')) {
-            boolean inner = parseExpression();
+            boolean inner = parseExpression(' ');
             consume(')');
             return inner;
         }
@@ -63,9 +59,7 @@ final class ProfileExpression {
         while (position < text.length() && "&|!()".indexOf(text.charAt(position)) < 0) {
             position++;
         }
-        if (position == start) {
-            throw malformed();
-        }
+        isMalformed |= position == start;
         return active.contains(text.substring(start, position).strip());
     }
 

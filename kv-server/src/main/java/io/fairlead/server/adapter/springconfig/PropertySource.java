@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.springconfig;
 
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.configcenter.ContentType;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Consumer;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
@@ -25,14 +27,21 @@ record PropertySource(String name, Map<String, Object> source) {
 
     /** Returns the parts of a document in their order. Its type decides how it is read, or else the extension. */
     static List<PropertySource> parse(
-            String namespace, String name, String extension, DocumentVersion version, ExpansionMeter meter) {
+            String namespace,
+            String name,
+            String extension,
+            DocumentVersion version,
+            ExpansionMeter meter,
+            Warnings warnings) {
         boolean isTyped = version.type() == ContentType.PROPERTIES || version.type() == ContentType.YAML;
         List<Map<String, Object>> parts;
         try {
             parts = switch (isTyped ? version.type().extension() : extension) {
                 case "properties" -> PropertiesReader.read(version.content(), meter);
                 case "xml" -> parseXml(version.content(), meter);
-                default -> parseYaml(version.content(), meter);
+                default ->
+                    parseYaml(
+                            version.content(), meter, problem -> warnings.add(namespace + "/" + name + ": " + problem));
             };
         } catch (IOException | YAMLException | IllegalArgumentException | ConfigException e) {
             throw failure("cannot parse " + name + " as Spring properties: " + e.getMessage());
@@ -43,11 +52,6 @@ record PropertySource(String name, Map<String, Object> source) {
             sources.add(new PropertySource(namespace + "/" + name + number, part));
         }
         return sources;
-    }
-
-    /** The error for a part whose meaning is not defined. Config Server responds with the same status. */
-    WebException refusal(String reason) {
-        return failure("cannot use " + name + ": " + reason);
     }
 
     private static WebException failure(String message) {
@@ -71,11 +75,12 @@ record PropertySource(String name, Map<String, Object> source) {
         return part.isEmpty() ? List.of() : List.of(part);
     }
 
-    private static List<Map<String, Object>> parseYaml(String text, ExpansionMeter meter) {
+    private static List<Map<String, Object>> parseYaml(String text, ExpansionMeter meter, Consumer<String> warn) {
         List<Map<String, Object>> parts = new ArrayList<>();
         YamlReader.read(
                 text,
                 meter,
+                warn,
                 part -> parts.add(PropertyFlattener.flatten(
                         part instanceof Map<?, ?> map ? map : Map.of("document", part), meter)));
         return parts;

@@ -1,6 +1,7 @@
 package io.fairlead.server.adapter.springconfig;
 
 import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.service.configcenter.CostlyWork;
@@ -70,18 +71,19 @@ record Rendering(
     }
 
     /** @throws Incomplete if more documents are needed */
-    HttpBody render(MemoryBudget memory) {
+    HttpBody render(MemoryBudget memory, Warnings warnings) {
         try (ExpansionMeter meter = new ExpansionMeter(memory)) {
             return switch (query.form()) {
-                case SOURCES -> ConfigFileRenderer.toJson(sources(meter), memory);
+                case SOURCES -> ConfigFileRenderer.toJson(sources(meter, warnings), memory);
                 case MERGED_FILE ->
-                    ConfigFileRenderer.render(sources(meter), query.detail(), query.resolvesPlaceholders(), memory);
-                case PLAIN_FILE -> HttpBody.of(plainText(meter).getBytes(StandardCharsets.UTF_8));
+                    ConfigFileRenderer.render(
+                            sources(meter, warnings), query.detail(), query.resolvesPlaceholders(), memory, warnings);
+                case PLAIN_FILE -> HttpBody.of(plainText(meter, warnings).getBytes(StandardCharsets.UTF_8));
             };
         }
     }
 
-    private String plainText(ExpansionMeter meter) {
+    private String plainText(ExpansionMeter meter, Warnings warnings) {
         String text = plainFile()
                 .map(versions::get)
                 .orElseThrow(() -> query.namespaces().stream()
@@ -90,12 +92,15 @@ record Rendering(
                         : new WebException(404, "document not found: " + query.detail()))
                 .content();
         return query.resolvesPlaceholders() && text.contains("${")
-                ? ConfigFileRenderer.placeholders(sources(meter), meter).apply(text)
+                ? ConfigFileRenderer.placeholders(sources(meter, warnings), meter, cycle -> {
+                            throw new WebException(400, cycle);
+                        })
+                        .apply(text)
                 : text;
     }
 
     /** A document that was not read counts as missing at first, so that one attempt finds as many as possible. */
-    private List<PropertySource> sources(ExpansionMeter meter) {
+    private List<PropertySource> sources(ExpansionMeter meter, Warnings warnings) {
         Set<String> named = new HashSet<>(query.documents());
         Set<DocumentId> unread = new LinkedHashSet<>();
         List<String> deniedImports = new ArrayList<>();
@@ -112,7 +117,7 @@ record Rendering(
                     }
                     return versions.get(id);
                 };
-                new SourceLoader(query.environment(), namespace, documents, meter)
+                new SourceLoader(query.environment(), namespace, documents, meter, warnings)
                         .load((name, source) -> sources.add(decrypt(SpringQuery.id(namespace, name), source)));
             }
         } catch (WebException e) {

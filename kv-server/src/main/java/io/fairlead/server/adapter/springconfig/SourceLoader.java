@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.springconfig;
 
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.service.configcenter.DocumentVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * tree, in which what is imported overrides its importer. The tree grows in three passes, because the parts without
  * conditions determine the cloud platform, and those without a profile condition determine the profiles.
  *
+ * <p>Where Spring Boot refuses a directive, this adds a warning, so that stored documents stay readable.
+ *
  * <p><b>Threads:</b> one.
  */
 final class SourceLoader {
@@ -26,6 +29,7 @@ final class SourceLoader {
     private final String namespace;
     private final Documents documents;
     private final ExpansionMeter meter;
+    private final Warnings warnings;
     private final Set<String> loaded = new HashSet<>();
     private final Part root;
     private @Nullable String platform;
@@ -55,7 +59,7 @@ final class SourceLoader {
             this.file = file;
             this.properties = properties;
             this.directives = new Directives(properties.source(), meter);
-            this.onProfile = directives.get(Directives.ON_PROFILE, text -> text);
+            this.onProfile = directives.get(profileCondition(), text -> text);
             this.onPlatform = directives.get(Directives.ON_PLATFORM, text -> text);
         }
 
@@ -69,17 +73,30 @@ final class SourceLoader {
                                 .allMatch(one -> CloudPlatform.parse(one).equals(platform))
                         && (onProfile.isEmpty()
                                 || (active != null
-                                        && onProfile.stream().anyMatch(one -> ProfileExpression.matches(one, active))));
+                                        && onProfile.stream()
+                                                .anyMatch(one -> ProfileExpression.matches(one, active, this::warn))));
             } catch (IllegalArgumentException e) {
-                throw properties.refusal(String.valueOf(e.getMessage()));
+                warn(e.getMessage() + "; the part is skipped");
+                return false;
             }
         }
 
-        void requireActive(String property) {
-            if (!isActive()) {
-                throw properties.refusal(property + " is needed before the conditions in spring.config.activate can be"
-                        + " evaluated; move it to a part without conditions");
+        /** Spring Boot 2.3 had another name for the condition. */
+        String profileCondition() {
+            return directives.has(Directives.ON_PROFILE) ? Directives.ON_PROFILE : Directives.LEGACY_PROFILES;
+        }
+
+        /** Whether a property of this part may control what is loaded. */
+        boolean provides(String property) {
+            boolean isActive = isActive();
+            if (!isActive) {
+                warn(property + " does not control what is loaded; move it to a part without conditions");
             }
+            return isActive;
+        }
+
+        void warn(String problem) {
+            warnings.add(properties.name() + ": " + problem);
         }
 
         List<String> get(String directive) {
@@ -87,11 +104,13 @@ final class SourceLoader {
         }
 
         String resolve(String text) {
-            return new Placeholders(name -> lookUp(name, this), meter).resolve(text);
+            return new Placeholders(name -> lookUp(name, this), meter, this::warn).resolve(text);
         }
     }
 
-    SourceLoader(SpringEnvironment request, String namespace, Documents documents, ExpansionMeter meter) {
+    SourceLoader(
+            SpringEnvironment request, String namespace, Documents documents, ExpansionMeter meter, Warnings warnings) {
+        this.warnings = warnings;
         this.request = request;
         this.namespace = namespace;
         this.documents = documents;
@@ -130,7 +149,7 @@ final class SourceLoader {
         SpringLimits.IMPORT_DEPTH.check(depth);
         part.early.forEach(imported -> expand(imported, depth + 1));
         if (!part.isResolved) {
-            part.onProfile = part.get(Directives.ON_PROFILE);
+            part.onProfile = part.get(part.profileCondition());
             part.onPlatform = part.get(Directives.ON_PLATFORM);
             part.imports = part.get(Directives.IMPORT);
             part.isResolved = true;
@@ -178,7 +197,7 @@ final class SourceLoader {
                             files.add(file);
                         }
                     } catch (IllegalArgumentException e) {
-                        throw part.properties.refusal("cannot import " + location + ": " + e.getMessage());
+                        part.warn("cannot import " + location + ": " + e.getMessage());
                     }
                     SpringLimits.DOCUMENTS.check(files.size());
                 }
@@ -195,23 +214,22 @@ final class SourceLoader {
             DocumentVersion version = documents.find(file);
             if (version != null && loaded.add(file.name())) {
                 List<PropertySource> sources =
-                        PropertySource.parse(namespace, file.name(), file.extension(), version, meter);
+                        PropertySource.parse(namespace, file.name(), file.extension(), version, meter, warnings);
                 for (int j = sources.size() - 1; j >= 0; j--) {
-                    parts.add(validate(new Part(file, sources.get(j))));
+                    parts.add(warnOfInvalidDirectives(new Part(file, sources.get(j))));
                 }
             }
         }
         return parts;
     }
 
-    private static Part validate(Part part) {
+    private static Part warnOfInvalidDirectives(Part part) {
         if (part.directives.has(Directives.LEGACY_PROFILES)) {
-            throw part.properties.refusal(
-                    "spring.profiles is not valid since Spring Boot 2.4; replace it with " + Directives.ON_PROFILE);
+            part.warn("spring.profiles is not valid since Spring Boot 2.4; replace it with " + Directives.ON_PROFILE);
         }
         for (String name : List.of(Directives.INCLUDE, Directives.ACTIVE, Directives.DEFAULT)) {
             if (part.file.isProfileSpecific() && part.directives.has(name)) {
-                throw part.properties.refusal(name + " is not valid in the document of a profile; remove it, or use"
+                part.warn(name + " has no effect in the document of a profile; remove it, or use"
                         + " spring.profiles.group in a document without a profile");
             }
         }
@@ -225,10 +243,9 @@ final class SourceLoader {
         meter.addText(parts.size()); // Bounds the time that many placeholders in many parts take.
         for (Part part : parts) {
             Object value = part.properties.source().get(name);
-            if (value != null && !part.equals(user)) {
-                part.requireActive(name);
+            if (value != null && (part.equals(user) || part.provides(name)) && found == null) {
+                found = value;
             }
-            found = found == null ? value : found;
         }
         return found;
     }
@@ -236,11 +253,12 @@ final class SourceLoader {
     private String findPlatform() {
         for (Part part : parts()) {
             for (String name : part.get(Directives.PLATFORM)) {
-                part.requireActive(Directives.PLATFORM);
                 try {
-                    return CloudPlatform.parse(name);
+                    if (part.provides(Directives.PLATFORM)) {
+                        return CloudPlatform.parse(name);
+                    }
                 } catch (IllegalArgumentException e) {
-                    throw part.properties.refusal(String.valueOf(e.getMessage()));
+                    part.warn(String.valueOf(e.getMessage()));
                 }
             }
         }
@@ -252,8 +270,7 @@ final class SourceLoader {
         List<String> named = new ArrayList<>(request.profiles());
         Map<String, List<String>> groups = new HashMap<>();
         for (Part part : parts()) {
-            if (part.directives.has(Directives.INCLUDE)) {
-                part.requireActive(Directives.INCLUDE);
+            if (part.directives.has(Directives.INCLUDE) && part.provides(Directives.INCLUDE)) {
                 named.addAll(part.get(Directives.INCLUDE));
             }
             for (String group : part.directives.groups()) {

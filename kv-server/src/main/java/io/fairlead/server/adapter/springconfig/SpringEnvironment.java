@@ -18,8 +18,11 @@ record SpringEnvironment(List<String> applications, List<String> profiles) {
 
     /** Parses the comma-separated applications and profiles of a request. */
     static SpringEnvironment parse(String applications, String profiles) {
-        return new SpringEnvironment(
+        SpringEnvironment parsed = new SpringEnvironment(
                 split(unescape(applications), SpringLimits.APPLICATIONS), split(profiles, SpringLimits.PROFILES));
+        long namesPerProfile = ImportedFile.inDirectory("", parsed.names(), "").size();
+        SpringLimits.DOCUMENTS.check(namesPerProfile * (parsed.profiles.size() + 1));
+        return parsed;
     }
 
     /** Clients write a slash in an application name or a label as {@code (_)}. */

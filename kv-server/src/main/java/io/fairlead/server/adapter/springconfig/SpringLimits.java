@@ -8,13 +8,13 @@ final class SpringLimits {
     static final LimitGroup GROUP = new LimitGroup("Spring Cloud Config");
 
     static final Limit APPLICATIONS =
-            GROUP.number("spring_applications", "Number of applications in a request", 16, "");
+            GROUP.number("spring_applications", "Number of applications in a request", 500, "");
     static final Limit PROFILES =
-            GROUP.number("spring_profiles", "Number of profiles in a request, with includes and groups", 64, "");
+            GROUP.number("spring_profiles", "Number of profiles in a request, with includes and groups", 500, "");
     static final Limit LABELS = GROUP.number("spring_labels", "Number of labels in a request", 8, "");
     static final Limit DOCUMENTS = GROUP.number(
             "spring_documents",
-            "Number of document names that the imports and included profiles of a request stand for",
+            "Number of document names that the applications, profiles and imports of a request stand for",
             10_000,
             "");
     static final Limit IMPORT_DEPTH =

@@ -3,6 +3,7 @@ package io.fairlead.server.adapter.springconfig;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.server.adapter.shared.SharedBodies;
 import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.BudgetedCache;
 import io.fairlead.server.replica.Caller;
@@ -34,27 +35,31 @@ import java.util.stream.Stream;
  * <p><b>Threads:</b> any.
  */
 final class SpringReader {
+    private static final int WARNINGS_BYTES = 2 << 10;
+
     private final ConfigCenter center;
     private final Replica replica;
     private final KeyFile keyFile;
     private final SharedBodies bodies;
     private final BudgetedCache<Rendering, Set<DocumentId>> unread;
+    private final BudgetedCache<Rendering, Warnings> warningsOfBodies;
 
     /** A response body, with the store revision that it was read at. */
     record Result(HttpBody body, long revision) {}
 
-    private record Request(Caller caller, ConfigClient client, SpringQuery query) {}
+    private record Request(Caller caller, ConfigClient client, SpringQuery query, Warnings warnings) {}
 
     SpringReader(ConfigCenter center, Replica replica, KeyFile keyFile) {
         this.center = center;
         this.replica = replica;
         this.keyFile = keyFile;
         this.bodies = new SharedBodies(replica.memory());
+        this.warningsOfBodies = new BudgetedCache<>(replica.memory());
         this.unread = new BudgetedCache<>(replica.memory());
     }
 
-    CompletionStage<Result> read(Caller caller, ConfigClient client, SpringQuery query) {
-        return read(new Request(caller, client, query), Set.of(), 0);
+    CompletionStage<Result> read(Caller caller, ConfigClient client, SpringQuery query, Warnings warnings) {
+        return read(new Request(caller, client, query, warnings), Set.of(), 0);
     }
 
     private CompletionStage<Result> read(Request request, Set<DocumentId> further, int attempt) {
@@ -106,6 +111,15 @@ final class SpringReader {
         return new Rendering(request.query, further, versions, forbidden, hasSecrets ? keyFile.keys() : KeyRing.EMPTY);
     }
 
+    private HttpBody renderBody(Rendering rendering) {
+        Warnings warnings = new Warnings();
+        HttpBody body = rendering.render(replica.memory(), warnings);
+        if (!warnings.isEmpty()) {
+            warningsOfBodies.put(rendering, warnings, rendering.cost() + WARNINGS_BYTES);
+        }
+        return body;
+    }
+
     private CompletionStage<Result> render(Request request, Rendering rendering, long revision, int attempt) {
         Set<DocumentId> known = unread.get(rendering);
         if (known != null) {
@@ -115,12 +129,16 @@ final class SpringReader {
         return bodies.get(
                         rendering,
                         bytes,
-                        () -> CostlyWork.runCharged(replica.memory(), bytes, () -> rendering.render(replica.memory())))
+                        () -> CostlyWork.runCharged(replica.memory(), bytes, () -> renderBody(rendering)))
                 .thenApply(body -> {
                     rendering
                             .versions()
                             .forEach((id, version) ->
                                     center.versionTracker().recordRead(id, request.client, version.number()));
+                    Warnings warnings = warningsOfBodies.get(rendering);
+                    if (warnings != null) {
+                        request.warnings.addAll(warnings);
+                    }
                     return new Result(body, revision);
                 })
                 .exceptionallyCompose(failure -> {

@@ -162,6 +162,7 @@ final class SpringRoutes {
                 .thenCompose(namespaces -> reader.read(
                         request.caller(),
                         new ConfigRequest(request).client(),
-                        new SpringQuery(environment, namespaces, form, detail, resolvesPlaceholders)));
+                        new SpringQuery(environment, namespaces, form, detail, resolvesPlaceholders),
+                        request.warnings()));
     }
 }

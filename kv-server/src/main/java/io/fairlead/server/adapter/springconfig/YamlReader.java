@@ -38,6 +38,7 @@ final class YamlReader {
     private final ScalarConstructor scalars = new ScalarConstructor();
     private final Map<String, @Nullable Object> anchors = new HashMap<>();
     private final ExpansionMeter meter;
+    private final Consumer<String> warn;
     private long values;
 
     /** The key of a map. Keys are comparable, so that colliding hash codes do not make a map slow. */
@@ -53,15 +54,16 @@ final class YamlReader {
         }
     }
 
-    private YamlReader(String text, ExpansionMeter meter) {
+    private YamlReader(String text, ExpansionMeter meter, Consumer<String> warn) {
+        this.warn = warn;
         this.parser = YamlText.parser(text);
         this.meter = meter;
     }
 
     /** Passes each part of a document that is not empty to a visitor. */
-    static void read(String text, ExpansionMeter meter, Consumer<Object> visitor) {
+    static void read(String text, ExpansionMeter meter, Consumer<String> warn, Consumer<Object> visitor) {
         YamlValidator.checkLimits(text); // Bounds the recursion here, and rejects undefined and cyclic aliases.
-        YamlReader reader = new YamlReader(text, meter);
+        YamlReader reader = new YamlReader(text, meter, warn);
         while (!reader.parser.checkEvent(Event.ID.StreamEnd)) {
             Object part = reader.parser.getEvent().is(Event.ID.DocumentStart) ? reader.readValue() : null;
             if (part != null) {
@@ -111,7 +113,7 @@ final class YamlReader {
                 Object key = readValue();
                 Key name = new Key(String.valueOf(key), key instanceof String);
                 if (!written.add(name)) {
-                    throw new IllegalArgumentException("duplicate key '" + name + "'");
+                    warn.accept("duplicate key '" + name + "'; its last value is used");
                 }
                 map.put(name, readValue());
             }

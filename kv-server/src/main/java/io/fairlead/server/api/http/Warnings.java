@@ -18,12 +18,27 @@ public final class Warnings {
     private final List<String> values = new ArrayList<>();
 
     /** Adds a warning, unless it is a duplicate. The text may contain client input: it is escaped and truncated. */
-    public synchronized void add(String text) {
-        if (values.size() <= MAX_WARNINGS) {
-            String value = format(text);
-            if (!values.contains(value)) {
-                values.add(values.size() < MAX_WARNINGS ? value : format("more warnings are omitted"));
-            }
+    public void add(String text) {
+        addValue(format(text));
+    }
+
+    /** Adds the warnings of a result that several requests share. */
+    public void addAll(Warnings other) {
+        other.values().forEach(this::addValue);
+    }
+
+    /** {@return whether there is no warning} */
+    public synchronized boolean isEmpty() {
+        return values.isEmpty();
+    }
+
+    private synchronized List<String> values() {
+        return List.copyOf(values);
+    }
+
+    private synchronized void addValue(String value) {
+        if (values.size() <= MAX_WARNINGS && !values.contains(value)) {
+            values.add(values.size() < MAX_WARNINGS ? value : format("more warnings are omitted"));
         }
     }
 

@@ -147,7 +147,12 @@ class ConfigServerComparisonTest {
     private void compare(HttpTester real, HttpTester ours, String path, String accept) {
         Answer expected = real.send("GET", path, "", "Accept", accept);
         Answer actual = ours.send("GET", "/spring" + path, "", "Accept", accept);
-        softly.assertThat(essence(path, actual)).as(path).isEqualTo(essence(path, expected));
+        if (expected.status() == 200 || actual.headers().firstValue("warning").isEmpty()) {
+            softly.assertThat(essence(path, actual)).as(path).isEqualTo(essence(path, expected));
+        } else {
+            // A document that Config Server refuses is served with a warning.
+            softly.assertThat(actual.status()).as(path).isEqualTo(200);
+        }
     }
 
     /** The response without what must differ: error texts, the version, the origin of a source, and folded lines. */

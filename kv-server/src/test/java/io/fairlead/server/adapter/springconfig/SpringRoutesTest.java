@@ -17,6 +17,8 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** What Spring Cloud Config's client is told. Each test has a namespace of its own, which the client calls a label. */
@@ -50,11 +52,15 @@ class SpringRoutesTest {
     @Test
     void repeated_names_count_once_and_too_many_are_rejected() {
         publish("names", "orders-eu.yml", "a: 1");
-        String many = IntStream.range(0, 100).mapToObj(String::valueOf).collect(Collectors.joining(","));
+        String many = IntStream.range(0, 501).mapToObj(String::valueOf).collect(Collectors.joining(","));
 
         assertThat(sources("/spring/orders/" + "eu,".repeat(100) + "eu/names")).hasSize(1);
         assertThat(http.send("GET", "/spring/" + many + "/eu").body()).contains("spring_applications");
         assertThat(http.send("GET", "/spring/orders/" + many).body()).contains("spring_profiles");
+        String hundred = many.substring(0, many.indexOf(",100,"));
+        assertThat(sources("/spring/" + hundred + ",orders/eu/names")).hasSize(1);
+        assertThat(sources("/spring/orders/" + hundred + ",eu/names")).hasSize(1);
+        assertThat(get(hundred + "/" + hundred).body()).contains("spring_documents");
     }
 
     @Test
@@ -204,13 +210,15 @@ class SpringRoutesTest {
     }
 
     @Test
-    void the_old_profile_condition_is_refused_with_its_replacement() {
+    void the_old_profile_condition_applies_with_a_warning() {
         publish("legacy", "orders.yml", "spring.profiles: dev\ndb: dev\n---\nspring.profiles: prod\ndb: prod\n");
 
         Answer answer = get("orders/dev/legacy");
 
-        assertThat(answer.status()).isEqualTo(500);
-        assertThat(answer.body()).contains("legacy/orders.yml (document #1)", "spring.config.activate.on-profile");
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.json().findValuesAsText("db")).containsExactly("dev");
+        assertThat(answer.headers().firstValue("warning").orElseThrow())
+                .contains("legacy/orders.yml (document #1)", "spring.config.activate.on-profile");
     }
 
     @Test
@@ -225,18 +233,30 @@ class SpringRoutesTest {
         assertThat(get("imports/orders-default.properties").body()).contains("db: second");
     }
 
-    @Test
-    void a_duplicate_key_that_was_not_checked_is_refused() {
-        publish("twice&validate=false", "orders.yml", "db: {url: a}\ndb: {user: b}");
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            include-prod; spring.profiles.include: more; has no effect in the document of a profile
+            active-prod; spring.profiles.active: prod; has no effect in the document of a profile
+            part; spring: {config.activate.on-profile: prod, profiles.include: more}; a part without conditions
+            mixed; spring.config.activate.on-profile: prod | a & b; malformed profile expression
+            twice; db: first; duplicate key 'db'
+            wildcard; spring.config.import: a*/db.yml; wildcards are not supported
+            vault; spring.config.import: vault://secret; cannot import
+            moon; spring.main.cloud-platform: moon; unknown cloud platform
+            cycle; PORT: ${PORT:80}; refers to itself
+            """)
+    void a_document_that_config_server_refuses_is_served_with_a_warning(String name, String line, String warning) {
+        String application = name.replace("-prod", "");
+        publish("lenient&validate=false", name + ".yml", line + "\ndb: own");
+        publish("lenient", application + "-more.yml", "db: included");
 
-        assertThat(get("orders/default/twice").body()).contains("duplicate key 'db'");
-    }
-
-    @Test
-    void an_import_with_a_wildcard_is_refused() {
-        publish("wildcard", "orders.yml", "spring.config.import: '*/db.yml'");
-
-        assertThat(get("orders/default/wildcard").body()).contains("wildcards are not supported");
+        for (String origin : List.of("rendered", "cached")) {
+            Answer answer = get("lenient/" + application + "-prod.json");
+            assertThat(answer.json().path("db").asText()).as(answer.body()).isEqualTo("own");
+            assertThat(answer.headers().firstValue("warning").orElse(""))
+                    .as(origin)
+                    .contains(warning);
+        }
     }
 
     @Test
