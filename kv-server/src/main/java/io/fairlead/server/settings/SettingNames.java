@@ -1,7 +1,7 @@
 package io.fairlead.server.settings;
 
+import io.fairlead.server.common.Spelling;
 import io.fairlead.server.common.option.Option;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
@@ -76,25 +76,10 @@ final class SettingNames {
         if (label.length() > MAX_LABEL) {
             return Optional.empty();
         }
-        Comparator<Option> byDistance = Comparator.comparingInt(setting -> editDistance(label, setting.label()));
+        Comparator<Option> byDistance =
+                Comparator.comparingInt(setting -> Spelling.editDistance(label, setting.label()));
         return OptionTable.ALL.stream()
                 .min(byDistance)
-                .filter(setting -> editDistance(label, setting.label()) <= Math.max(2, label.length() / 3));
-    }
-
-    /** The Levenshtein distance. */
-    private static int editDistance(String one, String other) {
-        int[] previous = new int[other.length() + 1];
-        Arrays.setAll(previous, i -> i);
-        for (int i = 1; i <= one.length(); i++) {
-            int[] current = new int[other.length() + 1];
-            current[0] = i;
-            for (int j = 1; j <= other.length(); j++) {
-                int changed = previous[j - 1] + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-                current[j] = Math.min(changed, Math.min(previous[j], current[j - 1]) + 1);
-            }
-            previous = current;
-        }
-        return previous[other.length()];
+                .filter(setting -> Spelling.editDistance(label, setting.label()) <= Math.max(2, label.length() / 3));
     }
 }

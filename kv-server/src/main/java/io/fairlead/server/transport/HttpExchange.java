@@ -67,7 +67,7 @@ final class HttpExchange {
     HttpExchange(HttpDispatcher dispatcher, HttpServerRequest request, Match match, Context context) {
         this.dispatcher = dispatcher;
         this.request = request;
-        this.query = QueryFields.of(request);
+        this.query = QueryFields.forRoute(request);
         this.match = match;
         this.policy = match.route().policy();
         this.context = context;

@@ -1,6 +1,5 @@
 package io.fairlead.server.transport;
 
-import io.fairlead.server.api.http.UrlEncoding;
 import io.fairlead.server.api.http.WebErrors;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebResponse;
@@ -57,7 +56,7 @@ final class RequestHeads implements Handler<HttpServerRequest> {
             if (query != null) {
                 TransportLimits.QUERY_PARAMETERS.check(
                         query.chars().filter(c -> c == '&').count());
-                var unused = UrlEncoding.parseQuery(query);
+                var unused = QueryFields.of(request);
             }
         } catch (LimitExceededException | WebException e) {
             respond(request, WebErrors.of(e));

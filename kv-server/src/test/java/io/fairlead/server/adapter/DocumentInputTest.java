@@ -69,7 +69,7 @@ class DocumentInputTest {
         String text = "{} // comment";
         assertThat(http.send("PUT", DOCUMENTS + "APP.JSON", text).body()).contains("invalid json", "validate=false");
         assertThat(http.send("PUT", DOCUMENTS + "APP.JSON?validate=no", text).body())
-                .contains("true or false");
+                .contains("validate=false");
 
         http.send("PUT", DOCUMENTS + "APP.JSON?validate=false", text);
         assertThat(read("APP.JSON")).isEqualTo(text);

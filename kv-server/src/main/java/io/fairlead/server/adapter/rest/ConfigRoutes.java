@@ -77,7 +77,6 @@ public final class ConfigRoutes {
                 .add("GET", path, ConfigErrors.withErrorMapping(request -> handler.apply(new ConfigRequest(request))));
     }
 
-    /** Refuses other parameters: with a misspelled namespace or rule, the change would reach the wrong clients. */
     private static void addChange(
             WebRoutes routes,
             String method,
@@ -85,7 +84,7 @@ public final class ConfigRoutes {
             String moreParameters,
             Function<ConfigRequest, CompletionStage<WebResponse>> handler) {
         routes.add(method, path, ConfigErrors.withErrorMapping(request -> {
-            EnvironmentRoutes.refuseUnknown(request, "namespace group comment known client format" + moreParameters);
+            UnknownInput.checkParameters(request, "namespace group comment known client format" + moreParameters);
             return handler.apply(new ConfigRequest(request));
         }));
     }

@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 /** REST routes to export, import, clone, compare and search the documents of a namespace or group. */
 record EnvironmentRoutes(DocumentTransfer transfer, DocumentScanner scanner) {
     /** The query parameters that may be repeated. */
-    private static final List<String> LISTS = List.of("label", "address", "tags", "document");
+    static final List<String> LISTS = List.of("label", "address", "tags", "document");
 
     private static final String ROOT = "/config/v1";
     private static final String TRANSFER = " policy apply plan comment";

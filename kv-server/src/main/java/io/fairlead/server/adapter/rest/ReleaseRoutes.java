@@ -59,12 +59,12 @@ public final class ReleaseRoutes {
     }
 
     private CompletionStage<WebResponse> release(WebRequest request, ObjectNode body) {
-        EnvironmentRoutes.refuseUnknown(request, "validate");
-        RegistryJson.rejectUnknownFields(body, List.of("why", "instances", "documents"));
+        UnknownInput.checkParameters(request, "validate");
+        UnknownInput.checkFields(request, body, List.of("why", "instances", "documents"));
         String reason = body.path("why").asText("released");
         ConfigLimits.COMMENT.check(reason.length());
         List<ObjectNode> documents = RegistryJson.objectList(body, "documents");
-        documents.forEach(one -> RegistryJson.rejectUnknownFields(one, DOCUMENT_FIELDS));
+        documents.forEach(one -> UnknownInput.checkFields(request, one, DOCUMENT_FIELDS));
         List<ObjectNode> instanceNodes = RegistryJson.objectList(body, "instances");
         ConfigLimits.RELEASE_CHANGES.check((long) instanceNodes.size() + documents.size());
         if (instanceNodes.isEmpty() && documents.isEmpty()) {

@@ -118,9 +118,9 @@ public record ConfigRequest(WebRequest request) {
     public boolean validates() {
         String value = query("validate").orElse("true");
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
-            throw new WebException(400, "validate must be true or false, not '" + value + "'");
+            request.warnings().add("the syntax is checked: validate must be true or false, not '" + value + "'");
         }
-        return Boolean.parseBoolean(value);
+        return !value.equalsIgnoreCase("false");
     }
 
     public GrayRule grayRule() {
@@ -142,7 +142,7 @@ public record ConfigRequest(WebRequest request) {
     /** All values of a query parameter, which may be repeated or comma-separated. */
     public List<String> queryValues(String name) {
         return request.query().all().stream()
-                .filter(field -> field.getKey().equals(name))
+                .filter(field -> field.getKey().equalsIgnoreCase(name))
                 .map(Map.Entry::getValue)
                 .flatMap(ConfigRequest::split)
                 .toList();

@@ -37,7 +37,7 @@ public final class FormFields implements RequestFields {
             parseMultipart(
                     new String(body, StandardCharsets.ISO_8859_1), "--" + boundary.group(1), charsetIn(type, UTF_8));
         } else if (type.toLowerCase(Locale.ROOT).contains("x-www-form-urlencoded")) {
-            fields.addAll(UrlEncoding.parse(body, charsetIn(type, UTF_8), "form"));
+            fields.addAll(UrlEncoding.parse(body, charsetIn(type, UTF_8), "form", true));
         }
     }
 
@@ -69,10 +69,8 @@ public final class FormFields implements RequestFields {
                 if (halves[0].contains("filename=")) {
                     file = content;
                 } else {
-                    fields.add(Map.entry(
-                            name.group(1),
-                            UrlEncoding.toText(
-                                    ByteBuffer.wrap(content), charsetIn(halves[0], charset), "form", name.group(1))));
+                    fields.add(UrlEncoding.field(
+                            name.group(1), ByteBuffer.wrap(content), charsetIn(halves[0], charset), "form"));
                 }
             }
         }

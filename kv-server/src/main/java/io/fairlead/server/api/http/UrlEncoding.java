@@ -22,15 +22,37 @@ public final class UrlEncoding {
 
     private UrlEncoding() {}
 
-    /** Parses a query as the transport received it. Throws a {@link WebException} if it is malformed. */
-    public static List<Map.Entry<String, String>> parseQuery(String query) {
-        return parse(bytesOf(query), UTF_8, "query");
+    /** A field whose value is not valid in its charset. That is an error only if the route uses the value. */
+    private record InvalidField(String name, WebException problem) implements Map.Entry<String, String> {
+        @Override
+        public String getKey() {
+            return name;
+        }
+
+        @Override
+        public String getValue() {
+            throw problem;
+        }
+
+        @Override
+        public String setValue(String value) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /**
+     * Parses a query as the transport received it. Throws a {@link WebException} if it is malformed.
+     *
+     * @param isStrict whether reading a value that is not UTF-8 throws too; otherwise its invalid bytes are replaced
+     */
+    public static List<Map.Entry<String, String>> parseQuery(String query, boolean isStrict) {
+        return parse(bytesOf(query), UTF_8, "query", isStrict);
     }
 
     /** Decodes a part of a path, where a plus sign is not a space. Throws a {@link WebException} if it is malformed. */
     public static String decodePath(String part) {
         byte[] bytes = bytesOf(part.replace("+", "%2B"));
-        return decode(bytes, 0, bytes.length, UTF_8, "path", "");
+        return toText(unescape(bytes, 0, bytes.length, "path", ""), UTF_8, "path", "");
     }
 
     /** The transport makes one character of each byte, also of those that a client such as curl has not escaped. */
@@ -39,15 +61,19 @@ public final class UrlEncoding {
     }
 
     /** Parses fields that only ampersands separate. {@code place} is "query" or "form". */
-    static List<Map.Entry<String, String>> parse(byte[] bytes, Charset charset, String place) {
+    static List<Map.Entry<String, String>> parse(byte[] bytes, Charset charset, String place, boolean isStrict) {
         List<Map.Entry<String, String>> fields = new ArrayList<>();
         for (int start = 0; start < bytes.length; ) {
             int end = indexOf(bytes, '&', start, bytes.length);
             if (end > start) {
                 FormFields.checkCount(fields.size() + 1);
                 int equals = indexOf(bytes, '=', start, end);
-                String name = decode(bytes, start, equals, charset, place, "");
-                fields.add(Map.entry(name, decode(bytes, Math.min(equals + 1, end), end, charset, place, name)));
+                String name = toText(unescape(bytes, start, equals, place, ""), charset, place, "");
+                ByteBuffer value = unescape(bytes, Math.min(equals + 1, end), end, place, name);
+                fields.add(
+                        isStrict
+                                ? field(name, value, charset, place)
+                                : Map.entry(name, charset.decode(value).toString()));
             }
             start = end + 1;
         }
@@ -62,7 +88,7 @@ public final class UrlEncoding {
         return index;
     }
 
-    private static String decode(byte[] bytes, int from, int to, Charset charset, String place, String name) {
+    private static ByteBuffer unescape(byte[] bytes, int from, int to, String place, String name) {
         ByteBuffer plain = ByteBuffer.allocate(to - from);
         int i = from;
         while (i < to) {
@@ -76,10 +102,18 @@ public final class UrlEncoding {
                 throw invalid(place, name, "% must be followed by two hexadecimal digits; write a literal % as %25");
             }
         }
-        return toText(plain.flip(), charset, place, name);
+        return plain.flip();
     }
 
-    static String toText(ByteBuffer bytes, Charset charset, String place, String name) {
+    static Map.Entry<String, String> field(String name, ByteBuffer value, Charset charset, String place) {
+        try {
+            return Map.entry(name, toText(value, charset, place, name));
+        } catch (WebException e) {
+            return new InvalidField(name, e);
+        }
+    }
+
+    private static String toText(ByteBuffer bytes, Charset charset, String place, String name) {
         try {
             return charset.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException e) {

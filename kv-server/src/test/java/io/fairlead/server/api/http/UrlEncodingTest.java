@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class UrlEncodingTest {
     @Test
     void only_ampersands_separate_fields() {
-        assertThat(UrlEncoding.parseQuery("url=a;b=c+d%26&&flag&empty="))
+        assertThat(UrlEncoding.parseQuery("url=a;b=c+d%26&&flag&empty=", true))
                 .containsExactly(entry("url", "a;b=c d&"), entry("flag", ""), entry("empty", ""));
     }
 
@@ -20,22 +20,25 @@ class UrlEncodingTest {
     void unescaped_bytes_are_read_as_utf_8() {
         String received = new String("订单+à".getBytes(UTF_8), ISO_8859_1);
         assertThat(UrlEncoding.decodePath(received)).isEqualTo("订单+à");
-        assertThat(UrlEncoding.parseQuery("a=" + received)).containsExactly(entry("a", "订单 à"));
+        assertThat(UrlEncoding.parseQuery("a=" + received, true)).containsExactly(entry("a", "订单 à"));
     }
 
     @Test
     void a_pair_of_gbk_bytes_may_be_half_escaped() {
-        assertThat(UrlEncoding.parse("a=%E9F".getBytes(UTF_8), Charset.forName("GBK"), "form"))
+        assertThat(UrlEncoding.parse("a=%E9F".getBytes(UTF_8), Charset.forName("GBK"), "form", true))
                 .containsExactly(entry("a", "镕"));
     }
 
     @Test
     void malformed_input_is_refused_without_quoting_the_value() {
-        assertThatThrownBy(() -> UrlEncoding.parseQuery("password=secret%C9%EE"))
+        assertThatThrownBy(() -> UrlEncoding.parseQuery("password=secret%C9%EE", true)
+                        .get(0)
+                        .getValue())
                 .hasMessageContainingAll("'password'", "not valid UTF-8")
                 .hasMessageNotContaining("secret");
-        assertThatThrownBy(() -> UrlEncoding.parseQuery("a=5%4")).hasMessageContaining("%25");
+        assertThatThrownBy(() -> UrlEncoding.parseQuery("a=5%4", false)).hasMessageContaining("%25");
         assertThatThrownBy(() -> UrlEncoding.decodePath("%FF")).hasMessageContaining("invalid path encoding");
-        assertThatThrownBy(() -> UrlEncoding.parseQuery("a&".repeat(1001))).hasMessageContaining("1000 fields");
+        assertThatThrownBy(() -> UrlEncoding.parseQuery("a&".repeat(1001), false))
+                .hasMessageContaining("1000 fields");
     }
 }

@@ -1,0 +1,68 @@
+package io.fairlead.server.adapter.rest;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.api.http.WebException;
+import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.common.Spelling;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Handles the parameters and fields that a change of documents does not take. One is refused if it resembles a name
+ * that decides the result, because the change would then be another than the client intends. Any other is ignored with
+ * a warning.
+ */
+final class UnknownInput {
+    /** What decides the result of any change, in the words of this API and of those that its users come from. */
+    private static final List<String> DECISIVE = Stream.of(
+                    "namespace ns group tenant", // which document changes
+                    "percent label address gray canary beta", // who receives the change
+                    "known ifMatch ifNoneMatch cas casMd5 expectedVersion prevIndex", // on which condition
+                    "dry dryRun apply plan preview simulate validateOnly checkOnly") // whether it is made at all
+            .flatMap(names -> Stream.of(names.split(" ", -1)))
+            .toList();
+
+    /** What decides the result only where the route takes it. */
+    private static final List<String> CONTENT = List.of("type", "to", "instances", "documents");
+
+    private UnknownInput() {}
+
+    /** Checks the query against the route's parameters, which are separated by spaces. */
+    static void checkParameters(WebRequest request, String parameters) {
+        List<String> known = List.of(parameters.split(" ", -1));
+        for (Map.Entry<String, String> field : request.query().all()) {
+            String name = field.getKey();
+            String lowerCase = name.toLowerCase(Locale.ROOT);
+            if (!known.contains(lowerCase)) {
+                refuseOrWarn(request, "unknown parameter", name, known);
+            } else if (!EnvironmentRoutes.LISTS.contains(lowerCase)
+                    && !field.getValue().equals(request.query().get(name))) {
+                refuseOrWarn(request, "second value of the parameter", name, known);
+            }
+        }
+    }
+
+    static void checkFields(WebRequest request, ObjectNode json, List<String> known) {
+        json.fieldNames().forEachRemaining(name -> {
+            if (!known.contains(name)) {
+                refuseOrWarn(request, "unknown field", name, known);
+            }
+        });
+    }
+
+    private static void refuseOrWarn(WebRequest request, String kind, String name, List<String> known) {
+        String excerpt = RegistryJson.excerpt(name);
+        String problem = kind + " '" + excerpt + "'";
+        // The last word says what a name such as targetNamespace or rollout_percent is.
+        String lastWord = excerpt.replaceFirst("^.*(?:[-_.;]|[a-z](?=[A-Z]))", "");
+        if (DECISIVE.stream().anyMatch(lastWord::equalsIgnoreCase)
+                || Stream.concat(DECISIVE.stream(), CONTENT.stream().filter(known::contains))
+                        .anyMatch(decisive -> Spelling.resembles(excerpt, decisive))) {
+            throw new WebException(
+                    400, problem + ": ignoring it could change the result; use only " + String.join(", ", known));
+        }
+        request.warnings().add(problem + " is ignored");
+    }
+}

@@ -1,0 +1,109 @@
+package io.fairlead.server.adapter.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.Answer;
+import io.fairlead.server.embedded.EmbeddedKv;
+import io.fairlead.server.embedded.KvCluster;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Input that release 4c4a150 accepted keeps working, unless the result would not be the intended one. */
+@KvCluster
+class LenientInputTest {
+    private static final String DOCUMENTS = "/config/v1/documents/";
+
+    private final HttpTester http;
+
+    LenientInputTest(EmbeddedKv kv) {
+        http = AdapterSupport.http(kv.members().get(0));
+    }
+
+    private static String warningOf(Answer answer) {
+        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        return answer.headers().firstValue("warning").orElse("");
+    }
+
+    @Test
+    void a_harmless_parameter_gets_a_warning() {
+        String names = "_ t ts time timestamp foo extra unknown author user source app appName env name id requestId"
+                + " trace_id ticket build pipeline commit reason why message pretty meta nonce cb version wait coment";
+        for (String name : names.split(" ", -1)) {
+            assertThat(warningOf(http.send("PUT", DOCUMENTS + "a.txt?" + name + "=1", name)))
+                    .isEqualTo("299 - \"unknown parameter '" + name + "' is ignored\"");
+        }
+        assertThat(warningOf(http.send("DELETE", DOCUMENTS + "a.txt?type=text&comment=a&comment=b")))
+                .contains("'type'", "second value");
+    }
+
+    @Test
+    void a_parameter_that_would_change_the_result_is_refused() {
+        String names = "percent percentage pct labels lable namespce namesapce nmespace name_space namespaceId ns"
+                + " tenant targetNamespace grop gruop groupName dryRun dry-run apply knwon if-match tpye betaIps";
+        for (String name : names.split(" ", -1)) {
+            assertThat(http.send("PUT", DOCUMENTS + "refused.txt?" + name + "=1", "a")
+                            .body())
+                    .contains("unknown parameter '" + name + "'");
+        }
+        assertThat(http.send("GET", DOCUMENTS + "refused.txt").status()).isEqualTo(404);
+    }
+
+    @Test
+    void the_fields_of_a_release_follow_the_same_rule() {
+        String release = "{'ticket':1,'documents':[{'name':'r.txt','content':'a','owner':'b'}]}".replace('\'', '"');
+        String path = "/registry/v1/releases";
+
+        assertThat(warningOf(http.send("POST", path, release))).contains("'ticket'", "'owner'");
+        assertThat(http.send("POST", path, release.replace("ticket", "instance"))
+                        .status())
+                .isEqualTo(400);
+        assertThat(http.send("POST", path, release.replace("owner", "Namespace"))
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void warnings_are_escaped_and_bounded() {
+        String many =
+                IntStream.range(0, 20).mapToObj(i -> i + "%C3%A4".repeat(90)).collect(Collectors.joining("&"));
+
+        assertThat(warningOf(http.send("PUT", DOCUMENTS + "b.txt?x%0D%0A%22%5C&" + many, "b")))
+                .contains("'x%0D%0A%22%5C'", "more warnings are omitted")
+                .hasSizeLessThan(1_500);
+    }
+
+    @Test
+    void the_case_of_a_parameter_does_not_matter() {
+        assertThat(warningOf(http.send("PUT", DOCUMENTS + "c.txt?Namespace=upper", "c")))
+                .isEmpty();
+        assertThat(http.send("GET", DOCUMENTS + "c.txt?namespace=upper").body()).isEqualTo("c");
+    }
+
+    @Test
+    void a_semicolon_separates_parameters_but_not_text() {
+        http.send("PUT", DOCUMENTS + "d.txt?comment=a;b=c;namespace=semi;group=G;x=1", "d");
+
+        assertThat(http.send("GET", DOCUMENTS + "d.txt?namespace=semi;group=G&format=json")
+                        .body())
+                .contains("\"comment\":\"a;b=c\"");
+        assertThat(http.send("PUT", DOCUMENTS + "d.txt?type=text&comment=a;group=G", "d")
+                        .body())
+                .contains("\"comment\":\"a;group=G\"");
+        assertThat(http.send("PUT", "/v2/keys/semi?value=host=h;port=1;ttl=600").body())
+                .contains("\"host=h;port=1\"", "\"ttl\"");
+    }
+
+    @Test
+    void invalid_bytes_are_refused_only_where_a_write_uses_them() {
+        assertThat(warningOf(http.send("PUT", DOCUMENTS + "e.txt?author=%E9", "e")))
+                .contains("'author'");
+        assertThat(http.send("PUT", DOCUMENTS + "e.txt?comment=%E9", "f").status())
+                .isEqualTo(400);
+        assertThat(http.send("PUT", "/v2/keys/e?value=%E9").status()).isEqualTo(400);
+        assertThat(http.send("PUT", "/v1/kv/e?token=%E9&acquire=%E9").status()).isEqualTo(400);
+        assertThat(http.send("GET", DOCUMENTS + "e.txt?client=%E9").body()).isEqualTo("e");
+    }
+}
