@@ -6,9 +6,12 @@ import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.tls.TlsPort;
 import io.fairlead.server.transport.SocketServer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The ports and shutdown actions that a member's adapters have registered. It is filled while the member starts. */
 public final class AdapterPorts implements AdapterHost, AutoCloseable {
@@ -48,6 +51,17 @@ public final class AdapterPorts implements AdapterHost, AutoCloseable {
     @Override
     public void beforeShutdown(Runnable action) {
         shutdownActions.add(action);
+    }
+
+    /** All TCP ports of the member, with those of the adapters that have started. */
+    Set<Integer> allPorts(ServerConfig config) {
+        Set<Integer> ports = new HashSet<>();
+        Stream.of(config.listenClients(), config.listenPeers(), config.listenMetrics())
+                .flatMap(List::stream)
+                .forEach(url -> ports.add(url.port()));
+        httpPorts.forEach(http -> ports.add(http.port()));
+        socketServers.forEach(server -> ports.addAll(server.ports()));
+        return ports;
     }
 
     List<HttpPort> httpPorts() {

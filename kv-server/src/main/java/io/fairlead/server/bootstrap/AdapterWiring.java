@@ -5,7 +5,6 @@ import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Version;
 import io.fairlead.server.adapter.AdapterModules;
 import io.fairlead.server.adapter.spi.AdapterContext;
-import io.fairlead.server.adapter.spi.AdapterHost;
 import io.fairlead.server.adapter.spi.AdapterModule;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.members.PeerFanOut;
@@ -16,6 +15,7 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.healthcheck.InstanceProbe;
+import io.fairlead.server.service.healthcheck.MemberPorts;
 import io.fairlead.server.service.healthcheck.ProbeAddressFilter;
 import io.fairlead.server.service.healthcheck.RegistryServices;
 import io.fairlead.server.service.healthcheck.TaskStatistics;
@@ -23,6 +23,8 @@ import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Creates the services that the protocol adapters share, and starts the adapters. */
 final class AdapterWiring {
@@ -41,7 +43,7 @@ final class AdapterWiring {
             Optional<TlsPort> peerTls,
             Rpcs rpcs,
             Authenticator authenticator,
-            AdapterHost host,
+            AdapterPorts host,
             TaskStatistics probeStatistics,
             PrometheusRegistry metrics,
             StartupResources startup) {
@@ -61,6 +63,7 @@ final class AdapterWiring {
                 workers.start("vitals"));
         startup.addBackgroundTask(stats::close);
         PeerFanOut peers = new PeerFanOut(consensus.members(), config.self().id(), peerHandler, peerTls);
+        CompletableFuture<Set<Integer>> ownPorts = new CompletableFuture<>();
         RegistryServices registryServices = new RegistryServices(
                 replica,
                 workers,
@@ -69,7 +72,8 @@ final class AdapterWiring {
                 config.registry(),
                 storeServices.selfPreservation(),
                 InstanceProbe.network(
-                        ProbeAddressFilter.allowing(config.rules().checkedNetworks()), consensus.members()::list),
+                        ProbeAddressFilter.allowing(config.rules().checkedNetworks()),
+                        new MemberPorts(peers, peerHandler, config.self().id(), ownPorts)),
                 probeStatistics);
         startup.addBackgroundTask(registryServices::close);
         ConfigCenter configCenter = new ConfigCenter(replica, config.rules().compactsAtQuota());
@@ -91,6 +95,7 @@ final class AdapterWiring {
                     rpcs,
                     host));
         }
+        ownPorts.complete(host.allPorts(config));
         return routes;
     }
 }

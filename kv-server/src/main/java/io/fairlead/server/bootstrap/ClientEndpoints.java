@@ -47,7 +47,7 @@ public record ClientEndpoints(
         CompletableFuture<Long> firstLeader,
         WebRoutes routes,
         TransportServer frontEnd) {
-    /** Returns when clients are served. */
+    /** Starts the adapters, and returns when clients are served. */
     public static ClientEndpoints open(
             ConsensusLayer consensus,
             StoreServices storeServices,

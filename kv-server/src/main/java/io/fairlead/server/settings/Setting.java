@@ -252,8 +252,8 @@ public enum Setting implements Option {
             LIST,
             "",
             "CIDR ranges that health checks may probe although they are blocked by default, for"
-                    + " example 127.0.0.0/8. Loopback, wildcard, link-local and multicast addresses and"
-                    + " those of the members are blocked unless listed. Response bodies are shown only for listed ranges."),
+                    + " example 169.254.10.0/24. Wildcard, link-local and multicast addresses and"
+                    + " the members' own ports are blocked unless listed. Response bodies are shown only for listed ranges."),
     REGISTRY_SELF_PRESERVATION(
             OptionGroup.REGISTRY,
             SWITCH,

@@ -20,11 +20,13 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +59,14 @@ public final class SocketServer implements AutoCloseable {
                 1,
                 new DefaultThreadFactory(protocol),
                 hasEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    /** Returns the TCP ports on which it listens. */
+    public List<Integer> ports() {
+        return channels.stream()
+                .filter(ServerSocketChannel.class::isInstance)
+                .map(channel -> ((ServerSocketChannel) channel).localAddress().getPort())
+                .toList();
     }
 
     /** Returns the event loop. */

@@ -100,7 +100,12 @@ record ClusterSettings(
     }
 
     static boolean isProbed(Instance instance) {
-        return instance.checks().stream().anyMatch(check -> check.kind().isProbed());
+        return instance.checks().stream().anyMatch(check -> check.kind().isProbed() && !check.wasNotProbed());
+    }
+
+    /** The instance without the check of its cluster. Checks that another protocol has registered stay. */
+    static Instance withoutChecker(Instance instance) {
+        return instance.extras().containsKey(NacosInstanceMapper.CLUSTER) ? instance.withoutCheck(CHECK_ID) : instance;
     }
 
     /**

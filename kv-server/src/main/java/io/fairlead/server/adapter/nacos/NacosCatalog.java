@@ -158,4 +158,11 @@ record NacosCatalog(Registry registry, ServiceMetadataStore metadataStore) {
                 .get(ServiceKey.of(instance.key()), Freshness.LINEARIZABLE)
                 .thenApply(declared -> NacosService.settingsIn(declared, NacosInstanceMapper.cluster(instance)));
     }
+
+    /** Whether an operator has set the health checker of an instance's cluster. */
+    CompletionStage<Boolean> hasChosenChecker(Instance instance) {
+        return metadataStore
+                .get(ServiceKey.of(instance.key()), Freshness.LINEARIZABLE)
+                .thenApply(declared -> declared.path(NacosService.CLUSTERS).has(NacosInstanceMapper.cluster(instance)));
+    }
 }

@@ -196,25 +196,28 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
                         .thenCompose(requested -> change(request, found, old -> applyUpdate(old, requested, request))));
     }
 
+    /** Earlier releases did not probe, so on their routes a client can take over from the default checker. */
     private CompletionStage<String> setHealth(NacosHttpRequest request) {
         return findForWrite(request).thenCompose(found -> {
             boolean isHealthy = NamingParams.flag(request, "healthy", "valid")
                     .orElseGet(() -> NamingParams.requiredFlag(request, "healthy"));
-            return change(request, orNotFound(found), old -> {
-                if (ClusterSettings.isProbed(old)) {
-                    throw new WebException(
-                            400,
-                            "health check is still working, service: "
-                                    + request.service().groupedName()
-                                    + ", cluster: " + NacosInstanceMapper.cluster(old)
-                                    + "; set the healthChecker of the cluster to NONE first");
-                }
-                if (!isHealthy && old.withoutOverrides().status() == InstanceStatus.OUT_OF_SERVICE) {
-                    throw new WebException(
-                            400, "healthy=false is not supported for an instance that has registered as disabled");
-                }
-                return withHealth(old, isHealthy);
-            });
+            return catalog.hasChosenChecker(orNotFound(found).get(0).instance())
+                    .thenCompose(isChosen -> change(request, found, old -> {
+                        if (ClusterSettings.isProbed(old) && (isChosen || request.version() == 3)) {
+                            throw new WebException(
+                                    400,
+                                    "health check is still working, service: "
+                                            + request.service().groupedName()
+                                            + ", cluster: " + NacosInstanceMapper.cluster(old)
+                                            + "; set the healthChecker of the cluster to NONE first");
+                        }
+                        if (!isHealthy && old.withoutOverrides().status() == InstanceStatus.OUT_OF_SERVICE) {
+                            throw new WebException(
+                                    400,
+                                    "healthy=false is not supported for an instance that has registered as disabled");
+                        }
+                        return withHealth(ClusterSettings.withoutChecker(old), isHealthy);
+                    }));
         });
     }
 
@@ -228,11 +231,13 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
 
     /**
      * As in Nacos 2, weight, metadata and {@code enabled} override what the client reports. Nacos does not take the
-     * health from an update, and the maintainer client always sends it; the older routes do, unless probes decide it.
+     * health from an update, and the maintainer client always sends it; the older routes do. A client that sends back
+     * the result of a failed probe must not keep the instance down.
      */
     private static Instance applyUpdate(Instance old, Instance requested, NacosHttpRequest request) {
         Instance updated = NamingParams.flag(request, "healthy")
-                .filter(any -> request.version() < 3 && !ClusterSettings.isProbed(old))
+                .filter(isHealthy ->
+                        request.version() < 3 && (isHealthy || old.healthy() || !ClusterSettings.isProbed(old)))
                 .map(isHealthy -> withHealth(old, isHealthy))
                 .orElse(old);
         InstanceStatus reportedStatus = old.withoutOverrides().status();

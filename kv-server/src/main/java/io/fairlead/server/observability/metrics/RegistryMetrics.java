@@ -35,9 +35,10 @@ public final class RegistryMetrics {
                 .register(registry);
         CounterWithCallback.builder()
                 .name("fairlead_registry_probes")
-                .help("Number of health probes, by result: passing, warning, critical.")
+                .help("Number of health probes, by result: passing, warning, critical, skipped.")
                 .labelNames("result")
                 .callback(callback -> {
+                    callback.call((double) probes.skipped(), "skipped");
                     for (CheckStatus status : CheckStatus.values()) {
                         callback.call((double) probes.results(status), status.text());
                     }

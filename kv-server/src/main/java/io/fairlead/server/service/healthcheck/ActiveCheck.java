@@ -1,9 +1,11 @@
 package io.fairlead.server.service.healthcheck;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.fairlead.kv.auth.Need;
 import io.fairlead.raft.spi.Worker;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Check;
@@ -20,14 +22,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Probes one check of an instance, and records the changes of its status. The instance is deregistered only after this
- * member has seen the check fail for all of its time; time without probes does not count.
+ * member has seen the check fail for all of its time; time without probes does not count. A probe that the member does
+ * not send is not a failure of the instance.
  *
  * <p><b>Threads:</b> the worker of its scheduler.
  */
 final class ActiveCheck implements TaskScheduler.Task {
+    private static final Logger LOG = LoggerFactory.getLogger(ActiveCheck.class);
     private static final int MAX_REASON_LENGTH = 200;
 
     /** A member that takes checks over probes all of them within this time, or within their interval. */
@@ -48,6 +54,7 @@ final class ActiveCheck implements TaskScheduler.Task {
     private final ResultCounter counter = new ResultCounter();
     private @Nullable Long criticalSinceNanos;
     private @Nullable Long writtenNanos;
+    private @Nullable Long explainedNanos;
     private boolean isSlow;
 
     /** What all checks share. */
@@ -130,11 +137,25 @@ final class ActiveCheck implements TaskScheduler.Task {
         long startedNanos = context.replica.nanoTime();
         return checksIn(instance).stream()
                 .map(check -> probe(instance, check))
-                .reduce((one, other) ->
-                        one.thenCombine(other, (a, b) -> b.status().compareTo(a.status()) > 0 ? b : a))
+                .reduce(ActiveCheck::worse)
                 .orElseThrow()
-                .thenComposeAsync(result -> onResult(instance.key(), startedNanos, result), context.worker::execute)
+                .handleAsync(
+                        (result, failure) -> failure == null
+                                ? onResult(instance.key(), startedNanos, result)
+                                : onNotProbed(instance.key(), Failures.unwrap(failure)),
+                        context.worker::execute)
+                .thenCompose(written -> written)
                 .thenApplyAsync(any -> nextDelayNanos(), context.worker::execute);
+    }
+
+    /** A failed probe decides the common status even if another one was not sent. */
+    private static CompletionStage<ProbeResult> worse(
+            CompletionStage<ProbeResult> one, CompletionStage<ProbeResult> other) {
+        return one.thenCombine(other, (a, b) -> b.status().compareTo(a.status()) > 0 ? b : a)
+                .exceptionallyCompose(notProbed -> one.exceptionallyCompose(any -> other)
+                        .thenCompose(sent -> sent.status() == CheckStatus.CRITICAL
+                                ? completedFuture(sent)
+                                : failedFuture(notProbed)));
     }
 
     /** Headers and bodies are read for each probe, so that they take no memory in between. */
@@ -171,7 +192,7 @@ final class ActiveCheck implements TaskScheduler.Task {
         }
         if (decided != null && isNews(check, decided, result, now)) {
             writtenNanos = now;
-            return write(key, check, decided, result, MAX_WRITES);
+            return write(key, decided, result.summary() + result.detail(), reason(check, result), MAX_WRITES);
         }
         // By the start of the probe: one that timed out while this process was paused must not be the last.
         FencingToken token = nanosUntilEviction(startedNanos) > 0 || key.isNode()
@@ -182,19 +203,51 @@ final class ActiveCheck implements TaskScheduler.Task {
                 : context.registry.evict(token, key, "health check failed for too long");
     }
 
+    /** Records the reason. The check keeps its status, unless it would stay critical forever. */
+    private CompletionStage<?> onNotProbed(InstanceKey key, Throwable cause) {
+        criticalSinceNanos = null;
+        context.statistics.onSkipped();
+        RegisteredInstance registered = context.registry.peek(key);
+        List<Check> checks = registered == null ? List.of() : checksIn(registered.instance());
+        if (registered == null || checks.isEmpty()) {
+            return completedFuture(false);
+        }
+        Check check = checks.get(0);
+        boolean isBlocked = cause instanceof NotProbedException known && known.isPermanent();
+        CheckStatus status = isBlocked
+                        && check.status() == CheckStatus.CRITICAL
+                        && !registered.instance().hasReportedStatusOf(check)
+                ? CheckStatus.WARNING
+                : check.status();
+        String output = Check.NOT_PROBED + ProbeConnector.describe(cause);
+        long now = context.replica.nanoTime();
+        // Feature level 1 does not store the output, so it cannot show whether the reason was recorded.
+        boolean isDue = explainedNanos == null
+                || (!subject.share.isOfLeader() && (check.output().isEmpty() || now - explainedNanos > OUTPUT_NANOS));
+        if (status == check.status() && (!isDue || output.equals(check.output()))) {
+            return completedFuture(false);
+        }
+        if (explainedNanos == null && isBlocked) {
+            LOG.warn("health check {}: service={} instance={}", output, key.service(), key.id());
+        }
+        explainedNanos = now;
+        return write(key, status, output, "health check " + output, MAX_WRITES);
+    }
+
     private boolean isNews(Check check, CheckStatus status, ProbeResult result, long now) {
         if (subject.share.isOfLeader()) {
             return (status == CheckStatus.CRITICAL) != (check.status() == CheckStatus.CRITICAL);
         }
         return status != check.status()
                 || check.output().isEmpty()
+                || check.wasNotProbed()
                 || (status != CheckStatus.PASSING
                         && !check.output().startsWith(result.summary())
                         && (writtenNanos == null || now - writtenNanos > OUTPUT_NANOS));
     }
 
     private CompletionStage<Boolean> write(
-            InstanceKey key, Check before, CheckStatus status, ProbeResult result, int tries) {
+            InstanceKey key, CheckStatus status, String output, String reason, int tries) {
         RegisteredInstance registered = context.registry.peek(key);
         FencingToken token =
                 registered == null || checksIn(registered.instance()).isEmpty()
@@ -203,12 +256,11 @@ final class ActiveCheck implements TaskScheduler.Task {
         if (token == null || tries == 0) {
             return completedFuture(false);
         }
-        String output = result.summary() + result.detail();
         return context.registry
                 .change(
                         token,
                         key,
-                        reason(before, result),
+                        reason,
                         old -> old.withEachCheck(
                                 check -> subject.ids.contains(check.id()) ? check.withResult(status, output) : check))
                 .thenCompose(written -> written != null
@@ -216,7 +268,7 @@ final class ActiveCheck implements TaskScheduler.Task {
                         : context.registry
                                 .awaitRevision(context.replica.revision())
                                 .thenComposeAsync(
-                                        any -> write(key, before, status, result, tries - 1), context.worker::execute));
+                                        any -> write(key, status, output, reason, tries - 1), context.worker::execute));
     }
 
     private static String reason(Check before, ProbeResult result) {

@@ -53,7 +53,7 @@ final class HostResolver implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** The addresses of a host; empty if it has none, or if they are not known in time. */
+    /** The addresses of a host; empty if it has none, or if they are not known in time. Fails if no thread was free. */
     CompletableFuture<List<InetAddress>> resolve(Object ownerKey, String host, long timeoutNanos) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal != null) {
@@ -63,7 +63,12 @@ final class HostResolver implements AutoCloseable {
         Owner owner = enqueue(ownerKey, request);
         return request.result
                 .completeOnTimeout(List.of(), timeoutNanos, TimeUnit.NANOSECONDS)
-                .whenComplete((addresses, failure) -> forget(owner, request));
+                .thenApply(addresses -> {
+                    if (forget(owner, request)) {
+                        throw NotProbedException.unable("the member is busy with other DNS lookups");
+                    }
+                    return addresses;
+                });
     }
 
     private synchronized Owner enqueue(Object ownerKey, Request request) {
@@ -76,8 +81,8 @@ final class HostResolver implements AutoCloseable {
         return owner;
     }
 
-    private synchronized void forget(Owner owner, Request request) {
-        owner.waiting.remove(request);
+    private synchronized boolean forget(Owner owner, Request request) {
+        return owner.waiting.remove(request);
     }
 
     private void serve(Object ownerKey, Owner owner) {

@@ -1,13 +1,10 @@
 package io.fairlead.server.service.healthcheck;
 
-import io.fairlead.kv.proto.Member;
 import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.RegistryLimits;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Probes instances: over the network in a server, or simulated. <b>Threads:</b> one; closed after that thread has stopped. */
@@ -25,14 +22,14 @@ public interface InstanceProbe extends AutoCloseable {
     default void close() {}
 
     /** Probes over the network, at the addresses that {@code filter} allows. */
-    static InstanceProbe network(ProbeAddressFilter filter, Supplier<List<Member>> members) {
+    static InstanceProbe network(ProbeAddressFilter filter, MemberPorts members) {
         return new InstanceProbe() {
             /** Created when it is first needed, since many clusters have no probed checks. */
             private @Nullable NetworkProbe network;
 
             private NetworkProbe network() {
                 if (network == null) {
-                    network = new NetworkProbe(filter, members, InetAddress::getAllByName);
+                    network = new NetworkProbe(filter, members::resolve, InetAddress::getAllByName);
                 }
                 return network;
             }

@@ -2,16 +2,16 @@ package io.fairlead.server.service.healthcheck;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.fairlead.kv.proto.Member;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.CheckTarget;
+import io.fairlead.server.service.registry.ConsulAttributes;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.ServiceKey;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelException;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetworkProbe implements InstanceProbe {
     private static final long MEMBERS_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STALE_MEMBERS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_REDIRECTS = 10;
     private static final int MAX_ADDRESSES = 4;
 
     private final ProbeAddressFilter filter;
-    private final Supplier<List<Member>> members;
+    private final Function<HostResolver, CompletableFuture<MemberAddresses>> members;
     private final HostResolver resolver;
     private final ProbeConnector connector = new ProbeConnector();
     private final int capacity = RegistryLimits.probeCapacity();
@@ -44,7 +45,10 @@ final class NetworkProbe implements InstanceProbe {
     private @Nullable CompletableFuture<MemberAddresses> knownMembers;
     private long membersNanos;
 
-    NetworkProbe(ProbeAddressFilter filter, Supplier<List<Member>> members, HostResolver.Lookup lookup) {
+    NetworkProbe(
+            ProbeAddressFilter filter,
+            Function<HostResolver, CompletableFuture<MemberAddresses>> members,
+            HostResolver.Lookup lookup) {
         this.filter = filter;
         this.members = members;
         this.resolver = new HostResolver(lookup);
@@ -60,17 +64,17 @@ final class NetworkProbe implements InstanceProbe {
         return memberAddresses().thenCompose(known -> new Attempt(instance, check, known).run());
     }
 
-    /** The previous addresses are used while they are resolved again. */
+    /** The previous addresses are used while they are resolved again, unless they are old. */
     private CompletableFuture<MemberAddresses> memberAddresses() {
         long now = System.nanoTime();
-        if (latestMembers == null || latestMembers.isCompletedExceptionally() || now - membersNanos > MEMBERS_NANOS) {
+        if (latestMembers == null
+                || latestMembers.isCompletedExceptionally()
+                || (latestMembers.isDone() && now - membersNanos > MEMBERS_NANOS)) {
+            knownMembers = now - membersNanos > STALE_MEMBERS_NANOS ? null : latestMembers;
             membersNanos = now;
-            latestMembers = MemberAddresses.of(members.get(), resolver);
+            latestMembers = members.apply(resolver);
         }
-        if (knownMembers == null || latestMembers.isDone()) {
-            knownMembers = latestMembers;
-        }
-        return knownMembers;
+        return knownMembers == null || latestMembers.isDone() ? latestMembers : knownMembers;
     }
 
     /** One probe, with its redirects. */
@@ -93,23 +97,39 @@ final class NetworkProbe implements InstanceProbe {
                 case GRPC -> "gRPC check " + check.target();
                 default -> "TCP connect " + check.target();
             };
-            return completedFuture(check)
-                    .thenCompose(any -> send(CheckTarget.parse(check.kind(), check.target())))
-                    .handle((result, failure) -> {
-                        if (failure == null) {
-                            return new ProbeResult(result.status(), what + ": " + result.summary(), result.detail());
-                        }
-                        Throwable cause = Failures.unwrap(failure);
-                        if (cause instanceof ChannelException noSocket) {
-                            throw noSocket;
-                        }
-                        return ProbeResult.critical(what + ": " + ProbeConnector.describe(cause));
-                    });
+            return completedFuture(check).thenCompose(any -> send(target())).handle((result, failure) -> {
+                if (failure == null) {
+                    return new ProbeResult(result.status(), what + ": " + result.summary(), result.detail());
+                }
+                Throwable cause = Failures.unwrap(failure);
+                if (cause instanceof NotProbedException notProbed) {
+                    throw notProbed;
+                }
+                if (ProbeConnector.isLocalFailure(cause)) {
+                    throw NotProbedException.unable(
+                            "the member cannot open a connection: " + ProbeConnector.describe(cause));
+                }
+                return ProbeResult.critical(what + ": " + ProbeConnector.describe(cause));
+            });
+        }
+
+        /** Earlier releases stored targets without validating them. */
+        private CheckTarget target() {
+            try {
+                return CheckTarget.parse(check.kind(), check.target());
+            } catch (IllegalArgumentException e) {
+                throw NotProbedException.blocked(String.valueOf(e.getMessage()));
+            }
+        }
+
+        private boolean isOfThisMachine() {
+            InetAddress client = NetUtil.createInetAddressFromIpAddressString(check.localHost());
+            return client != null && known.isLocal(client);
         }
 
         private CompletionStage<ProbeResult> send(CheckTarget target) {
             CompletionStage<List<InetAddress>> addresses =
-                    target.isLocalHost() ? resolveLocalHost(target) : resolve(target.host());
+                    target.isLocalHost() ? resolveLocalHost(target) : resolveNamedHost(target.host());
             return addresses.thenCompose(found -> switch (check.kind()) {
                 case HTTP -> sendHttp(HttpProbe.Request.of(check, target), found, 0);
                 case GRPC ->
@@ -127,6 +147,17 @@ final class NetworkProbe implements InstanceProbe {
             return resolver.resolve(ServiceKey.of(instance.key()), host, deadlineNanos - System.nanoTime());
         }
 
+        /** Feature level 1 probed a Consul service at its own address, so its check may name a host that only it knows. */
+        private CompletionStage<List<InetAddress>> resolveNamedHost(String host) {
+            return resolve(host)
+                    .thenCompose(found -> found.isEmpty()
+                                    && !host.equals(instance.host())
+                                    && instance.node() == null
+                                    && instance.extras().containsKey(ConsulAttributes.TAGS)
+                            ? resolve(instance.host())
+                            : completedFuture(found));
+        }
+
         /**
          * There is no agent on the client's host, so a loopback host stands for the address of that host. Behind a proxy
          * that address is the proxy's, so the instance's own comes next.
@@ -136,11 +167,15 @@ final class NetworkProbe implements InstanceProbe {
                 return resolve(instance.host());
             }
             return resolve(check.localHost()).thenCompose(client -> {
-                boolean isThisMachine =
-                        client.stream().anyMatch(one -> one.isLoopbackAddress() && filter.isListed(one));
                 String named = target.host().isEmpty() || target.host().equals("0.0.0.0") ? "127.0.0.1" : target.host();
-                return resolve(isThisMachine ? named : instance.host())
-                        .thenApply(own -> Stream.concat(client.stream(), own.stream())
+                CompletionStage<List<InetAddress>> loopback =
+                        isOfThisMachine() ? resolve(named) : completedFuture(List.of());
+                // With a listed loopback address, the operator has said that the instances run on this machine.
+                boolean isOnlyHere = client.stream().anyMatch(one -> one.isLoopbackAddress() && filter.isListed(one));
+                return loopback.thenCombine(
+                        isOnlyHere ? loopback : resolve(instance.host()),
+                        (here, own) -> Stream.of(client, here, own)
+                                .flatMap(List::stream)
                                 .distinct()
                                 .toList());
             });
@@ -152,15 +187,17 @@ final class NetworkProbe implements InstanceProbe {
                     .map(one -> new InetSocketAddress(one, target.port()))
                     .toList();
             List<InetSocketAddress> allowed = endpoints.stream()
-                    .filter(one -> filter.rejectionReason(one, known).isEmpty())
+                    .filter(one -> filter.rejectionReason(one, known, isOfThisMachine())
+                            .isEmpty())
                     .limit(MAX_ADDRESSES)
                     .toList();
             if (allowed.isEmpty()) {
-                return CompletableFuture.failedFuture(new IOException(
+                return CompletableFuture.failedFuture(
                         endpoints.isEmpty()
-                                ? "no address was found for the host"
-                                : filter.rejectionReason(endpoints.get(0), known)
-                                        .orElseThrow()));
+                                ? new IOException("no address was found for the host")
+                                : NotProbedException.blocked(
+                                        filter.rejectionReason(endpoints.get(0), known, isOfThisMachine())
+                                                .orElseThrow()));
             }
             CompletionStage<Channel> connected = connector.connect(allowed, deadlineNanos);
             String name = serverName.isEmpty() ? target.host() : serverName;

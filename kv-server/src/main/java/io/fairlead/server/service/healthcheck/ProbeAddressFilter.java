@@ -11,8 +11,8 @@ import java.util.Set;
 
 /**
  * Restricts the addresses that health checks may probe, to prevent server-side request forgery. A client that may
- * register instances must not use the server to reach its loopback interface or link-local services such as cloud
- * metadata, or the hosts of the members. Multicast addresses are also blocked.
+ * register instances must not use the server to reach the members' own ports, or link-local services such as cloud
+ * metadata. Wildcard and multicast addresses are also blocked.
  */
 public final class ProbeAddressFilter {
     /** The metadata services of clouds that are not at a link-local address. */
@@ -55,25 +55,30 @@ public final class ProbeAddressFilter {
         return allowed.stream().anyMatch(rule -> rule.matches(new InetSocketAddress(address, 0)));
     }
 
-    /** The reason why an endpoint must not be probed; empty if it is allowed. */
-    Optional<String> rejectionReason(InetSocketAddress endpoint, MemberAddresses members) {
+    /**
+     * The reason why an endpoint must not be probed; empty if it is allowed.
+     *
+     * @param isOfThisMachine whether the check is known to have been registered from this machine
+     */
+    Optional<String> rejectionReason(InetSocketAddress endpoint, MemberAddresses members, boolean isOfThisMachine) {
         InetAddress address = endpoint.getAddress();
         if (members.isPeerEndpoint(endpoint)) {
             return Optional.of("health checks never probe the peer port of a member");
         }
-        String kind = members.contains(endpoint) && blockedKind(address).isEmpty()
-                ? "an address of a member"
-                : blockedKind(address);
+        String kind = members.contains(endpoint) ? "a port of a member" : blockedKind(address);
+        if (kind.isEmpty() && address.isLoopbackAddress() && !isOfThisMachine && !members.shareOneMachine()) {
+            kind = "a loopback address, and the members run on different machines";
+        }
         if (kind.isEmpty() || isListed(address)) {
             return Optional.empty();
         }
-        return Optional.of(address.getHostAddress() + " is " + kind
-                + "; health checks probe it only if --registry-check-allow includes it");
+        return Optional.of(NetUtil.toSocketAddressString(NetUtil.toAddressString(address), endpoint.getPort()) + " is "
+                + kind + "; health checks probe it only if --registry-check-allow includes the address");
     }
 
     private static String blockedKind(InetAddress address) {
-        if (address.isLoopbackAddress() || address.isAnyLocalAddress()) {
-            return "a loopback or wildcard address";
+        if (address.isAnyLocalAddress()) {
+            return "a wildcard address";
         }
         if (address.isLinkLocalAddress()) {
             return "a link-local address";

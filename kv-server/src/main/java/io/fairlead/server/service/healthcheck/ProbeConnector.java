@@ -2,6 +2,7 @@ package io.fairlead.server.service.healthcheck;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -25,15 +26,18 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -74,7 +78,21 @@ final class ProbeConnector implements AutoCloseable {
         return addresses.size() == 1
                 ? connected
                 : connected.exceptionallyCompose(
-                        failure -> connect(addresses.subList(1, addresses.size()), deadlineNanos));
+                        failure -> connect(addresses.subList(1, addresses.size()), deadlineNanos)
+                                // A member without IPv6 must not hide that the IPv4 address refuses connections.
+                                .exceptionallyCompose(
+                                        next -> CompletableFuture.failedFuture(isLocalFailure(next) ? failure : next)));
+    }
+
+    /** Whether the member had no socket, memory, source port or address family for a connection. */
+    static boolean isLocalFailure(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof ChannelException
+                || failure instanceof BindException
+                || failure instanceof UnsupportedAddressTypeException
+                || failure instanceof RejectedExecutionException
+                || failure instanceof OutOfMemoryError
+                || (cause != null && isLocalFailure(cause));
     }
 
     /** Completes a TLS handshake, or closes the connection. Certificates are verified with the JVM's trust store. */

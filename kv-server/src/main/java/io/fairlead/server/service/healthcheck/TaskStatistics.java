@@ -14,6 +14,7 @@ public final class TaskStatistics {
     final AtomicInteger waiting = new AtomicInteger();
     final AtomicInteger running = new AtomicInteger();
     private final AtomicLong late = new AtomicLong();
+    private final AtomicLong skipped = new AtomicLong();
     private final AtomicLongArray results = new AtomicLongArray(CheckStatus.values().length);
     private final Runnable onLate;
 
@@ -36,6 +37,15 @@ public final class TaskStatistics {
     @SuppressWarnings("EnumOrdinal")
     void onResult(CheckStatus status) {
         results.incrementAndGet(status.ordinal());
+    }
+
+    void onSkipped() {
+        skipped.incrementAndGet();
+    }
+
+    /** How many probes the member has not sent, for a reason of its own. */
+    public long skipped() {
+        return skipped.get();
     }
 
     /** The number of recurring tasks. */

@@ -31,6 +31,9 @@ public record Check(
     /** The {@link #timer} of a TTL check that uses the lease of its instance. */
     static final long INSTANCE_TIMER = -1;
 
+    /** The beginning of the output if the member did not send the probe. The reason follows. */
+    public static final String NOT_PROBED = "not probed: ";
+
     private static final String EXPIRED = "TTL expired";
     private static final String EXPIRED_AFTER = EXPIRED + " (last output before timeout follows): ";
 
@@ -65,6 +68,11 @@ public record Check(
     @JsonIgnore
     public CheckKind kind() {
         return definition.kind();
+    }
+
+    /** Whether the member did not send the last probe. */
+    public boolean wasNotProbed() {
+        return kind().isProbed() && output.startsWith(NOT_PROBED);
     }
 
     /** The check with a new result. */

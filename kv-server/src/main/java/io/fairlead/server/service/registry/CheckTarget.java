@@ -56,6 +56,20 @@ public record CheckTarget(boolean isHttps, String userInfo, String host, int por
                 isHttps, user, host, port, isUrl ? encode(path.startsWith("/") ? path : "/" + path) : path);
     }
 
+    /** Adds the instance's port to a TCP or gRPC target that has none, and removes what a TCP probe does not use. */
+    public static String completed(CheckKind kind, String target, int instancePort) {
+        Matcher parts = ADDRESS.matcher(target.replaceFirst("^[a-z]+://", ""));
+        if ((kind != CheckKind.TCP && kind != CheckKind.GRPC) || !parts.matches()) {
+            return target;
+        }
+        String port = requireNonNullElse(parts.group("port"), "");
+        String path = parts.group("path");
+        return address(
+                        parts.group("v6") == null ? parts.group("host") : parts.group("v6"),
+                        port.isEmpty() ? instancePort : Integer.parseInt(port))
+                + (path == null || kind == CheckKind.TCP ? "" : "/" + path);
+    }
+
     private static IllegalArgumentException invalid(CheckKind kind) {
         return new IllegalArgumentException(
                 kind == CheckKind.HTTP

@@ -162,6 +162,12 @@ public record Instance(
         return null;
     }
 
+    /** Whether a probed check still has the health with which a Nacos client has registered the instance. */
+    public boolean hasReportedStatusOf(Check probed) {
+        return (probed.output().isEmpty() || probed.wasNotProbed())
+                && protocol().equals("nacos");
+    }
+
     /** The instance with one more check, or with this one in place of that with the same id. */
     public Instance withCheck(Check added) {
         List<Check> all = new ArrayList<>(checks);

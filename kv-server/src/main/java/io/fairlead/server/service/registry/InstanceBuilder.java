@@ -320,7 +320,7 @@ public final class InstanceBuilder {
             return;
         }
         Check result = LegacyChecks.probeResult(healthy, registeredMillis != 0);
-        List<Check> ofExtras = checks.isEmpty() ? LegacyChecks.ofExtras(extras, silence, result) : List.of();
+        List<Check> ofExtras = checks.isEmpty() ? LegacyChecks.ofExtras(extras, silence, result, port) : List.of();
         if (!ofExtras.isEmpty()) {
             status = status == InstanceStatus.DOWN && LegacyChecks.isReportedCritical(extras)
                     ? InstanceStatus.UP

@@ -84,13 +84,14 @@ final class LegacyChecks {
     }
 
     /** The checks in the extras; empty if there are none, or if they are malformed. */
-    static List<Check> ofExtras(Map<String, String> extras, @Nullable HeartbeatTimeout silence, Check probeResult) {
+    static List<Check> ofExtras(
+            Map<String, String> extras, @Nullable HeartbeatTimeout silence, Check probeResult, int port) {
         String text = extras.get(DEFINITIONS);
         try {
             List<Check> checks = text == null
                     ? List.of()
                     : Stream.of(Json.MAPPER.readValue(text, Definition[].class))
-                            .map(one -> toCheck(one, extras, silence, probeResult))
+                            .map(one -> toCheck(one, extras, silence, probeResult, port))
                             .toList();
             return checks.size() > RegistryLimits.CHECKS.max() ? List.of() : checks;
         } catch (JsonProcessingException | RuntimeException malformed) {
@@ -99,9 +100,13 @@ final class LegacyChecks {
     }
 
     private static Check toCheck(
-            Definition stored, Map<String, String> extras, @Nullable HeartbeatTimeout silence, Check probeResult) {
+            Definition stored,
+            Map<String, String> extras,
+            @Nullable HeartbeatTimeout silence,
+            Check probeResult,
+            int port) {
         CheckSpec spec = CheckSpec.builder(CheckKind.of(stored.kind))
-                .target(stored.target)
+                .target(CheckTarget.completed(CheckKind.of(stored.kind), stored.target, port))
                 .intervalMillis(millis(stored.intervalSeconds))
                 .timeoutMillis(millis(stored.timeoutSeconds))
                 .ttlMillis(millis(stored.ttlSeconds))

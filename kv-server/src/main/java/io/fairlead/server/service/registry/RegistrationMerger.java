@@ -34,7 +34,9 @@ final class RegistrationMerger {
     private static Instance keepingResults(Instance old, Instance reported) {
         return reported.withEachCheck(check -> {
             Check before = old.findCheck(check.id());
-            return before == null ? check : check.replacing(before);
+            return before == null || (before.status() != check.status() && old.hasReportedStatusOf(before))
+                    ? check
+                    : check.replacing(before);
         });
     }
 

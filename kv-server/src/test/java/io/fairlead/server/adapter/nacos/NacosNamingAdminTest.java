@@ -39,7 +39,7 @@ class NacosNamingAdminTest {
     @BeforeAll
     static void start() throws IOException {
         System.setProperty(OFFSET, "0");
-        member = new TestMember("--registry-check-allow=127.0.0.1");
+        member = new TestMember();
         http = new HttpTester(member.port());
     }
 
@@ -140,6 +140,12 @@ class NacosNamingAdminTest {
         eventually(
                 () -> assertThat(data(V3 + "instance" + address).get("healthy").asBoolean())
                         .isFalse());
+        for (boolean isHealthy : List.of(true, false, true)) {
+            ok("PUT", "v1/ns/health/instance" + address + "&healthy=" + isHealthy);
+            assertThat(data(V3 + "instance" + address).get("healthy").asBoolean())
+                    .isEqualTo(isHealthy);
+        }
+        ok("PUT", cluster("db", "{'type':'TCP'}"));
         assertThat(send("PUT", "v1/ns/health/instance" + address + "&healthy=true")
                         .body())
                 .startsWith("health check is still working");

@@ -13,7 +13,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -83,13 +85,49 @@ class ActiveChecksTest {
     }
 
     @Test
-    void the_servers_own_host_is_not_asked_unless_that_is_allowed() throws IOException {
-        try (TestMember member = new TestMember();
+    void a_service_on_the_host_of_a_member_is_probed_but_the_ports_of_the_member_are_not() throws IOException {
+        List<Integer> ports = Stream.generate(FreePort::next).limit(5).toList();
+        try (TestMember member = new TestMember(
+                        "--listen-metrics-urls=http://127.0.0.1:" + ports.get(0),
+                        "--console-port=" + ports.get(1),
+                        "--consul-port=" + ports.get(2),
+                        "--zookeeper-port=" + ports.get(3),
+                        "--dns-port=" + ports.get(4));
                 ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HttpTester http = new HttpTester(member.port());
             register(http, "near", socket.getLocalPort(), "\"kind\":\"tcp\"");
-            assertThat(await(http, "near", false).get("change").get("why").asText())
-                    .contains("127.0.0.1 is a loopback or wildcard address", "--registry-check-allow");
+            assertThat(firstResult(http, "near").get("output").asText()).endsWith("Success");
+
+            for (int port : ports) {
+                register(http, "own" + port, port, "\"kind\":\"tcp\",\"leaveAfterSeconds\":1");
+                JsonNode check = firstResult(http, "own" + port);
+                assertThat(check.get("output").asText())
+                        .startsWith("not probed: ")
+                        .contains("a port of a member");
+                assertThat(check.get("status").asText()).isEqualTo("passing");
+            }
+
+            String name = SERVICE.substring(SERVICE.lastIndexOf('/') + 1);
+            http.send(
+                    "PUT",
+                    "/v1/agent/service/register",
+                    "{'Name':'%s','ID':'consul','Check':{'TCP':'localhost:%d','Interval':'1s'}}"
+                            .formatted(name, member.port())
+                            .replace('\'', '"'));
+            assertThat(firstResult(http, "consul").get("status").asText())
+                    .as("a Consul check starts as critical")
+                    .isEqualTo("warning");
+            await(http, "consul", true);
         }
+    }
+
+    private static JsonNode firstResult(HttpTester http, String id) {
+        return Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(
+                        () -> http.send("GET", SERVICE + "/instances/" + id)
+                                .json()
+                                .at("/checks/0"),
+                        check -> !check.path("output").asText().isEmpty());
     }
 }

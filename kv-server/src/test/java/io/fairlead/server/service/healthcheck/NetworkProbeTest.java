@@ -3,6 +3,7 @@ package io.fairlead.server.service.healthcheck;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -24,6 +25,8 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -37,10 +40,15 @@ class NetworkProbeTest {
             new InstanceBuilder().service("web").id("1").host("127.0.0.1").build();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
+    /** With a member on another machine, loopback addresses are blocked unless they are listed. */
+    private static final MemberAddresses ELSEWHERE = new MemberAddresses(
+            Set.of(), List.of(new MemberAddresses.Listener(false, Set.of(), Set.of(), Set.of(), Set.of())));
+
     private final List<String> requests = new CopyOnWriteArrayList<>();
-    private final NetworkProbe probe =
-            new NetworkProbe(ProbeAddressFilter.allowing(List.of("127.0.0.1")), List::of, host ->
-                    new InetAddress[] {host.equals("blocked.test") ? InetAddress.getByName("127.0.0.2") : LOOPBACK});
+    private final NetworkProbe probe = new NetworkProbe(
+            ProbeAddressFilter.allowing(List.of("127.0.0.1")),
+            any -> CompletableFuture.completedFuture(ELSEWHERE),
+            host -> new InetAddress[] {host.equals("blocked.test") ? InetAddress.getByName("127.0.0.2") : LOOPBACK});
     private final HttpServer server = serve(HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0));
     private final int port = server.getAddress().getPort();
 
@@ -123,10 +131,10 @@ class NetworkProbeTest {
     void a_redirect_to_a_blocked_address_is_not_followed() throws IOException {
         HttpServer blocked = serve(HttpServer.create(new InetSocketAddress("127.0.0.2", 0), 0));
         try {
-            ProbeResult result =
-                    run(http("/302?http://blocked.test:" + blocked.getAddress().getPort() + "/200"));
-
-            assertThat(result.summary()).contains("127.0.0.2 is a loopback", "--registry-check-allow");
+            assertThatThrownBy(() -> run(http(
+                            "/302?http://blocked.test:" + blocked.getAddress().getPort() + "/200")))
+                    .hasCauseInstanceOf(NotProbedException.class)
+                    .hasMessageContaining("--registry-check-allow");
             assertThat(requests).hasSize(1);
         } finally {
             blocked.stop(0);

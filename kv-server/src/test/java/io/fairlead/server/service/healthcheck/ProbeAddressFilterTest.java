@@ -17,7 +17,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The filter only compares addresses; nothing here opens a connection. */
 class ProbeAddressFilterTest {
     private static final MemberAddresses MEMBERS = new MemberAddresses(
-            Set.of(address("192.0.2.1")), Set.of(2380), Set.of(new InetSocketAddress(address("192.0.2.9"), 443)));
+            Set.of(address("192.0.2.2")),
+            List.of(
+                    new MemberAddresses.Listener(true, Set.of(), Set.of(2380), Set.of(443, 8500), Set.of()),
+                    new MemberAddresses.Listener(
+                            false,
+                            Set.of(address("192.0.2.1")),
+                            Set.of(2380),
+                            Set.of(443),
+                            Set.of(new InetSocketAddress(address("192.0.2.9"), 443)))));
 
     private static InetAddress address(String literal) {
         return requireNonNull(NetUtil.createInetAddressFromIpAddressString(literal));
@@ -25,7 +33,7 @@ class ProbeAddressFilterTest {
 
     private static Optional<String> rejection(String literal, int port, String... allowed) {
         return ProbeAddressFilter.allowing(List.of(allowed))
-                .rejectionReason(new InetSocketAddress(address(literal), port), MEMBERS);
+                .rejectionReason(new InetSocketAddress(address(literal), port), MEMBERS, true);
     }
 
     @ParameterizedTest
@@ -43,7 +51,7 @@ class ProbeAddressFilterTest {
                 "192.0.2.1",
                 "192.0.2.9"
             })
-    void addresses_that_trust_the_members_are_blocked(String address) {
+    void special_addresses_and_the_ports_of_members_are_blocked(String address) {
         assertThat(rejection(address, 443).orElseThrow()).contains("--registry-check-allow");
     }
 
@@ -70,5 +78,21 @@ class ProbeAddressFilterTest {
                 .hasMessage("'localhost' is not a CIDR range such as 127.0.0.0/8");
         assertThatThrownBy(() -> ProbeAddressFilter.allowing(List.of("10.0.0.0/99")))
                 .hasMessageContaining("10.0.0.0/99");
+    }
+
+    @Test
+    void other_ports_on_the_hosts_of_members_are_allowed() {
+        assertThat(rejection("127.0.0.1", 80)).isEmpty();
+        assertThat(rejection("192.0.2.2", 80)).isEmpty();
+        assertThat(rejection("192.0.2.1", 8500)).isEmpty();
+        assertThat(rejection("192.0.2.2", 8500)).isPresent();
+    }
+
+    @Test
+    void a_loopback_address_of_an_unknown_machine_is_not_probed() {
+        assertThat(ProbeAddressFilter.allowing(List.of())
+                        .rejectionReason(new InetSocketAddress(address("127.0.0.1"), 80), MEMBERS, false)
+                        .orElseThrow())
+                .contains("different machines");
     }
 }
