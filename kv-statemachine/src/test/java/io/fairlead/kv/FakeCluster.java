@@ -103,6 +103,9 @@ final class FakeCluster implements AutoCloseable {
         LeaseKeeper keeper;
         int questions;
         int barriers;
+        int proposals;
+        int uncommitted;
+        long barrierNanos = HOP_NANOS;
         /** It applies nothing until somebody waits for a barrier. */
         boolean appliesLate;
 
@@ -201,6 +204,7 @@ final class FakeCluster implements AutoCloseable {
 
         @Override
         public CompletionStage<KvResult> propose(ByteBuffer command) {
+            proposals++;
             CompletableFuture<KvResult> result = new CompletableFuture<>();
             time.after(HOP_NANOS, process, () -> {
                 if (!reachesLeader()) {
@@ -220,7 +224,7 @@ final class FakeCluster implements AutoCloseable {
         public CompletionStage<Long> readBarrier(Consistency consistency) {
             barriers++;
             CompletableFuture<Long> result = new CompletableFuture<>();
-            time.after(HOP_NANOS, process, () -> {
+            time.after(barrierNanos, process, () -> {
                 appliesLate = false;
                 catchUp(); // whoever asks the others hears of their term
                 if (reachesLeader()) {
@@ -286,7 +290,8 @@ final class FakeCluster implements AutoCloseable {
         public RaftStatus status() {
             long end = log.size();
             long applied = appliesLate ? machine.store().appliedIndex() : end;
-            return new RaftStatus(role, knownTerm, leaderId(), 1, end, end, end, applied, 0, Standing.WHOLE);
+            return new RaftStatus(
+                    role, knownTerm, leaderId(), 1, end + uncommitted, end, end, applied, 0, Standing.WHOLE);
         }
 
         @Override

@@ -305,11 +305,11 @@ class LeaseKeeperTest {
         for (int i = 0; i < 9; i++) {
             assertThat(renew(1 + i % 3, 7)).isEqualTo(30);
         }
-        assertThat(leader.barriers - before).isEqualTo(1);
+        assertThat(leader.barriers - before).as("the periodic one is recent").isZero();
 
         cluster.pass(FakeCluster.ELECTION_TIMEOUT.dividedBy(8));
         assertThat(renew(1, 7)).isEqualTo(30);
-        assertThat(leader.barriers - before).isEqualTo(2);
+        assertThat(leader.barriers - before).isOne();
     }
 
     @Test
@@ -396,6 +396,7 @@ class LeaseKeeperTest {
 
     @Test
     void a_renewal_of_an_expired_lease_waits_for_its_end_and_answers_0() {
+        cluster.pass(Duration.ofMillis(100)); // The lease ends between two ticks.
         grant(7, 3);
         cluster.pass(Duration.ofMillis(2_999));
         CompletableFuture<TimeToLive> time =

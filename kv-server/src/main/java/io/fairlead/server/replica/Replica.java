@@ -14,6 +14,7 @@ import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.lease.LeaseKeeper;
+import io.fairlead.kv.lease.QuorumClock;
 import io.fairlead.kv.lease.TimeToLive;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -695,6 +696,18 @@ public final class Replica implements AutoCloseable {
     @Internal
     public CompletionStage<Long> renew(Caller caller, Need need, long lease) {
         return runAuthorized(caller, need, Freshness.LOCAL, () -> translateLeaseFailure(leases.renew(lease)));
+    }
+
+    /** {@return the clock for timeouts on the leader that must not count time without a quorum} */
+    @Internal
+    public QuorumClock leaseClock() {
+        return leases.leaseClock();
+    }
+
+    /** Completes when a quorum has responded. Unlike a failed read, a failure is not counted as a refused request. */
+    @Internal
+    public CompletionStage<?> confirmQuorum() {
+        return group.readBarrier(Consistency.LINEARIZABLE);
     }
 
     /** On the leader, makes a write if a lease has not been renewed for some time; see {@link LeaseKeeper#ifIdle}. */

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the keeper's worker.
  */
 final class Confirmation {
+    /** A quorum that responds but commits nothing for this long has stalled disks, and clients cannot use it. */
+    private static final long MAX_COMMIT_NANOS = 1_000_000_000;
+
     private final RaftGroup<?> group;
+    private final QuorumClock leaseClock;
     private final Worker worker;
     private final Clock clock;
     private final long term;
@@ -26,10 +30,14 @@ final class Confirmation {
     /** By the member's own clock, not by that of the leases: this one must see a pause. */
     private long askedNanos;
 
+    private long commitIndex;
+    private long committedNanos;
     private boolean isOver;
 
     /** There is none yet; each will be recent for {@code recentNanos} from when it was asked for. */
-    Confirmation(RaftGroup<?> group, Worker worker, Clock clock, long term, long recentNanos) {
+    Confirmation(RaftGroup<?> group, Worker worker, Clock clock, QuorumClock leaseClock, long term, long recentNanos) {
+        this.leaseClock = leaseClock;
+        committedNanos = clock.nanoTime();
         this.group = group;
         this.worker = worker;
         this.clock = clock;
@@ -71,6 +79,14 @@ final class Confirmation {
         }
         if (asked - askedNanos > 0) {
             askedNanos = asked;
+        }
+        long now = clock.nanoTime();
+        if (status.commitIndex() != commitIndex || status.commitIndex() >= status.lastIndex()) {
+            commitIndex = status.commitIndex();
+            committedNanos = now;
+        }
+        if (now - committedNanos < MAX_COMMIT_NANOS) {
+            leaseClock.confirm();
         }
         return null;
     }

@@ -44,6 +44,9 @@ final class LeaderCalls {
     /** How long to wait before what was not answered is asked again. */
     private static final long PAUSE_NANOS = 20_000_000;
 
+    /** A request that was lost in an outage must not hold up renewals for the whole request timeout. */
+    private static final long REPEAT_NANOS = 1_000_000_000;
+
     /** Calls end at most this part of their time late. */
     private static final int LATENESS = 16;
 
@@ -58,6 +61,8 @@ final class LeaderCalls {
 
     private final ArrayDeque<Call> again = new ArrayDeque<>();
     private List<Call> asked = List.of();
+    private long askedNanos;
+    private long questionNumber;
     private long nextAskNanos;
     private boolean gathers;
     private boolean rests;
@@ -166,8 +171,16 @@ final class LeaderCalls {
         }
         if (!calls.isEmpty()) {
             asked = calls;
+            askedNanos = now;
+            long number = ++questionNumber;
             var unused = way.ask(Question.encode(calls)).handle((answer, failure) -> {
-                worker.execute(() -> onAnswer(calls, answer, failure));
+                worker.execute(() -> {
+                    if (number == questionNumber) {
+                        onAnswer(calls, answer, failure);
+                    } else if (answer != null) {
+                        complete(calls, answer);
+                    }
+                });
                 return true;
             });
         }
@@ -205,19 +218,21 @@ final class LeaderCalls {
                 askAgain(calls);
             }
         } else {
-            List<Call> ending = new ArrayList<>();
-            ByteBuffer times = answer.slice();
-            for (Call call : calls) {
-                TimeToLive time = Question.answerOf(times);
-                if (time.equals(TimeToLive.ENDING)) {
-                    ending.add(call);
-                } else if (call.answer.complete(time)) {
-                    waiting.decrementAndGet();
-                }
-            }
-            askAgain(ending);
+            complete(calls, answer);
+            askAgain(calls.stream().filter(call -> !call.answer.isDone()).toList());
         }
         ask();
+    }
+
+    /** Completes the calls, except those whose lease is ending. */
+    private void complete(List<Call> calls, ByteBuffer answer) {
+        ByteBuffer times = answer.slice();
+        for (Call call : calls) {
+            TimeToLive time = Question.answerOf(times);
+            if (!time.equals(TimeToLive.ENDING) && call.answer.complete(time)) {
+                waiting.decrementAndGet();
+            }
+        }
     }
 
     private static RaftException known(@Nullable Throwable failure) {
@@ -242,7 +257,7 @@ final class LeaderCalls {
     private void watchTime() {
         if (!watchesTime) {
             watchesTime = true;
-            worker.schedule(timeoutNanos / LATENESS, this::endLateCalls);
+            worker.schedule(Math.min(timeoutNanos / LATENESS, REPEAT_NANOS / 4), this::endLateCalls);
         }
     }
 
@@ -254,6 +269,11 @@ final class LeaderCalls {
             if (!endIfLate(call, now)) {
                 break; // the others came later
             }
+        }
+        if (!asked.isEmpty() && now - askedNanos >= REPEAT_NANOS) {
+            questionNumber++;
+            askAgain(asked);
+            asked = List.of();
         }
         watchesTime = false;
         if (waiting.get() > 0) {

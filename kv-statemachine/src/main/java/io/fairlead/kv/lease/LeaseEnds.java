@@ -31,6 +31,9 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     /** How often the clocks are looked at. */
     static final long TICK_NANOS = 250_000_000;
 
+    /** Confirmations arrive unevenly, and a held lease must be due at the next one. */
+    private static final long JITTER_MILLIS = 20;
+
     private static final long RETRY_NANOS = 500_000_000;
     /** What takes longer is the network's or the disks' time, not that of others' writes. */
     private static final long MAX_EXTRA_REST_NANOS = 10_000_000;
@@ -43,7 +46,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     private final KvStore store;
     private final Worker worker;
     private final Clock clock;
-    private final LeaseClock leaseClock;
+    private final QuorumClock leaseClock;
     private final LeaseTimes times;
     private final long term;
     private final LeaseBrake brake;
@@ -60,7 +63,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
             KvStore store,
             Worker worker,
             Clock clock,
-            LeaseClock leaseClock,
+            QuorumClock leaseClock,
             LeaseTimes times,
             long term,
             LeaseBrake brake) {
@@ -74,13 +77,10 @@ final class LeaseEnds implements LeaseTimes.Visitor {
         this.brake = brake;
     }
 
-    void start() {
-        if (!over) {
-            long now = leaseClock.millis(); // which must see that time passes
-            if (!underWay) {
-                write(now);
-            }
-            worker.schedule(TICK_NANOS, this::start);
+    /** Proposes the expiries and checkpoints that are due, unless a batch is in flight. */
+    void writeDue() {
+        if (!over && !underWay && store.isOpen()) {
+            write(leaseClock.confirmedMillis());
         }
     }
 
@@ -123,9 +123,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
         ownIndex = applied;
         worker.schedule(isDone ? restNanos : RETRY_NANOS, () -> {
             underWay = false;
-            if (!over) {
-                write(leaseClock.millis());
-            }
+            writeDue();
         });
     }
 
@@ -139,7 +137,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     /** Notes what is left of all that are silent, for the next leader; completes when the log has it. */
     CompletionStage<Boolean> noteSilent() {
         noted = CheckpointLeasesRequest.newBuilder().setTerm(term);
-        times.visitSilent(leaseClock.millis(), MAX_NOTED_AT_ONCE, this);
+        times.visitSilent(leaseClock.confirmedMillis(), MAX_NOTED_AT_ONCE, this);
         return noted.getCheckpointsCount() == 0
                 ? CompletableFuture.completedFuture(true)
                 : propose(KvCommand.Kind.LEASE_CHECKPOINT, noted.build()).thenApply(result -> !result.isError());
@@ -148,7 +146,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     @Override
     public void expired(long id) {
         if (brake.holds(id)) {
-            times.hold(id, leaseClock.millis() + LeaseBrake.HOLD_MILLIS);
+            times.hold(id, leaseClock.confirmedMillis() + LeaseBrake.HOLD_MILLIS - JITTER_MILLIS);
         } else {
             expired.addIDs(id);
         }

@@ -14,6 +14,7 @@ import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -40,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a checkpoint in the log records less than <i>T</i> as the remaining time, the next leader would use that
  *       value. The checkpoint is therefore cleared through the log before the response is sent.
  *   <li>An expiry includes the term of the leader that decided it, and has no effect in another term.
- *   <li>During a process pause, lease time does not advance (see {@code LeaseClock}), so renewals that were sent during
- *       the pause are processed first. The members' clocks do not need to be synchronized, but must not drift apart by
+ *   <li>Lease time advances only while a quorum confirms the leader (see {@link QuorumClock}), and not during a
+ *       process pause. Expiries and checkpoints use only confirmed time, so they are correct whenever they are committed.
+ *       The members' clocks do not need to be synchronized, but must not drift apart by
  *       more than one election timeout during <i>T</i>.
  * </ul>
  *
@@ -55,6 +57,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Failure:</b> reported through the stage, always as a {@link RaftException}. Retrying is safe.
  */
 public final class LeaseKeeper implements AutoCloseable {
+    private static final Duration MAX_CONFIRMATION_GAP = Duration.ofNanos(2 * LeaseEnds.TICK_NANOS);
+
+    /** Enough for a member to repeat a request that the outage has lost. */
+    private static final long MIN_GRACE_MILLIS = 1_500;
+
     private final RaftGroup<KvResult> group;
     private final KvStore store;
     private final Clock clock;
@@ -63,6 +70,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final StoreCounters counters;
     private final long electionMillis;
     private final LeaseBrake brake;
+    private final QuorumClock leaseClock;
     private @Nullable LeaseLeader leader;
 
     /**
@@ -94,6 +102,8 @@ public final class LeaseKeeper implements AutoCloseable {
         calls = new LeaderCalls(
                 new WayToLeader(), worker, clock, config.requestTimeout().toNanos());
         electionMillis = config.electionTimeout().toMillis();
+        leaseClock = new QuorumClock(
+                clock::nanoTime, MAX_CONFIRMATION_GAP, Duration.ofMillis(Math.max(MIN_GRACE_MILLIS, electionMillis)));
         store.onLeaseChanges(changes -> worker.execute(() -> {
             if (leader != null) {
                 leader.onChanges(changes);
@@ -160,6 +170,11 @@ public final class LeaseKeeper implements AutoCloseable {
         return done;
     }
 
+    /** {@return the clock of leases, for other timeouts of the leader} It runs only while this member is the leader. */
+    public QuorumClock leaseClock() {
+        return leaseClock;
+    }
+
     /** Stops the lease timers. Pending calls fail. */
     @Override
     public void close() {
@@ -190,7 +205,8 @@ public final class LeaseKeeper implements AutoCloseable {
 
     private void lead(long term) {
         rest();
-        leader = new LeaseLeader(group, store, worker, clock, term, electionMillis, brake);
+        leaseClock.resume();
+        leader = new LeaseLeader(group, store, worker, clock, leaseClock, term, electionMillis, brake);
     }
 
     private void rest() {

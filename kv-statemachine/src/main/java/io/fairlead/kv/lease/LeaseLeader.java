@@ -32,7 +32,7 @@ final class LeaseLeader {
 
     private final KvStore store;
     private final Worker worker;
-    private final LeaseClock clock;
+    private final QuorumClock clock;
     private final LeaseTimes times;
     private final LeaseEnds ends;
     private final Confirmation confirmation;
@@ -50,20 +50,33 @@ final class LeaseLeader {
             KvStore store,
             Worker worker,
             Clock clock,
+            QuorumClock leaseClock,
             long term,
             long electionMillis,
             LeaseBrake brake) {
         this.store = store;
         this.worker = worker;
-        this.clock = new LeaseClock(clock, LeaseEnds.TICK_NANOS, electionMillis * 1_000_000);
+        this.clock = leaseClock;
         times = new LeaseTimes(clock.nanoTime());
         long recentMillis = electionMillis / RECENT_PARTS;
-        confirmation = new Confirmation(group, worker, clock, term, recentMillis * 1_000_000);
+        confirmation = new Confirmation(group, worker, clock, leaseClock, term, recentMillis * 1_000_000);
         graceMillis = electionMillis + recentMillis;
         this.brake = brake;
         ends = new LeaseEnds(group, store, worker, clock, this.clock, times, term, brake);
         load(Long.MIN_VALUE);
-        ends.start();
+        tick();
+    }
+
+    /** Does not wait for the previous confirmation, so that a distant quorum still responds once per tick. */
+    private void tick() {
+        if (!over) {
+            worker.schedule(LeaseEnds.TICK_NANOS, this::tick);
+            confirmation.renew(failure -> {
+                if (failure == null) {
+                    ends.writeDue();
+                }
+            });
+        }
     }
 
     /** Leads no longer. */
@@ -118,22 +131,36 @@ final class LeaseLeader {
 
     /** See {@link LeaseKeeper#ifIdle}. */
     void ifIdle(long id, long idleMillis, Supplier<CompletionStage<?>> write, CompletableFuture<Long> result) {
+        if (completeUnlessIdle(id, clock.millis() - idleMillis, result)) {
+            return;
+        }
+        confirmation.renew(failure -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (!completeUnlessIdle(id, clock.confirmedMillis() - idleMillis, result)) {
+                fenced.add(id);
+                unfenceAfter(CompletableFuture.completedFuture(id).thenCompose(any -> write.get()), id, result);
+            }
+        });
+    }
+
+    /** Completes {@code result} and returns true, unless a write is due for a lease that is idle since {@code sinceMillis}. */
+    private boolean completeUnlessIdle(long id, long sinceMillis, CompletableFuture<Long> result) {
         int slot = times.find(id);
         if (slot < 0) {
             slot = store.lease(id).map(this::add).orElse(-1);
         }
         if (slot < 0 || fenced.contains(id)) {
             result.complete(0L);
-            return;
+            return true;
         }
         long renewedMillis = times.expiryMillis(slot) - times.grantedSeconds(slot) * 1000;
-        long left = renewedMillis + idleMillis - clock.millis();
+        long left = renewedMillis - sinceMillis;
         if (left > 0) {
-            result.complete(left);
-            return;
+            // While the clock is stopped, a short remainder would make the caller poll in a tight loop.
+            result.complete(clock.isRunning() ? left : Math.max(left, LeaseEnds.TICK_NANOS / 1_000_000));
         }
-        fenced.add(id);
-        unfenceAfter(CompletableFuture.completedFuture(id).thenCompose(any -> write.get()), id, result);
+        return left > 0;
     }
 
     /** A write that has failed may still be committed. Once a later entry of this term is applied, it no longer can. */

@@ -56,6 +56,8 @@ final class NacosRpcs {
     /** The number of consecutive ticks without a leader. */
     private volatile int leaderlessTicks;
 
+    private long lastTickNanos = System.nanoTime();
+
     private interface Handler {
         CompletionStage<NacosMessage> handle(NacosConnection connection, NacosGrpcRequest request);
     }
@@ -328,11 +330,14 @@ final class NacosRpcs {
         int before = leaderlessTicks;
         leaderlessTicks = hasLeader.getAsBoolean() ? 0 : before + 1;
         long now = System.nanoTime();
+        long sinceTickNanos = now - lastTickNanos;
+        lastTickNanos = now;
+        boolean wasPaused = sinceTickNanos > IDLE_TIMEOUT_NANOS - PROBE_AFTER_NANOS;
         for (NacosConnection connection : connections.values()) {
             long idleNanos = now - connection.lastActivityNanos;
-            // If this process was paused, the client has re-registered elsewhere, and that registration is kept.
+            // If this process was paused, the client is not to blame, and has the rest of its TTL to reconnect.
             if (idleNanos > IDLE_TIMEOUT_NANOS || mustMove(connection)) {
-                connection.isRedirected = idleNanos <= IDLE_TIMEOUT_NANOS;
+                connection.isRedirected = wasPaused || idleNanos <= IDLE_TIMEOUT_NANOS;
                 connection.end();
                 continue;
             }

@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import io.fairlead.kv.lease.QuorumClock;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
@@ -12,10 +13,12 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.zookeeper.ZooKeeperRules;
 import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,12 +37,15 @@ public final class ZooKeeperAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperAdapter.class);
     private static final int TICK_MILLIS = 200;
     private static final int TICKS_PER_SWEEP = 5;
+    private static final Duration MAX_SWEEP_GAP = Duration.ofMillis(3L * TICK_MILLIS * TICKS_PER_SWEEP / 2);
 
     /** The time that one tick may spend on checking sessions after a change of permissions. */
     private static final long OWNER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Set<ZooKeeperConnection> connections = new LinkedHashSet<>();
-    private final ExpiredNodeReaper reaper = new ExpiredNodeReaper(System::nanoTime, System::currentTimeMillis);
+    private final QuorumClock nodeClock = new QuorumClock(System::nanoTime, MAX_SWEEP_GAP, MAX_SWEEP_GAP);
+    private final ExpiredNodeReaper reaper = new ExpiredNodeReaper(
+            () -> TimeUnit.MILLISECONDS.toNanos(nodeClock.confirmedMillis()), System::currentTimeMillis);
     private final ConnectionContext shared;
     private final FourLetterWords fourLetterWords;
     private final ServiceNodeCodec services;
@@ -49,6 +55,9 @@ public final class ZooKeeperAdapter {
     private volatile boolean haveServicesChanged = true;
     private boolean isLeaderTaskRunning;
     private long ticks;
+
+    /** What the last sweep has found, until the next tick. */
+    private List<TreeOp> expired = List.of();
 
     /** Creates an adapter that serves all connections on {@code eventLoop} until that executor shuts down. */
     ZooKeeperAdapter(AdapterContext context, ZooKeeperOptions options, ScheduledExecutorService eventLoop) {
@@ -121,15 +130,29 @@ public final class ZooKeeperAdapter {
         List.copyOf(connections).forEach(ZooKeeperConnection::tick);
         checkSessionOwners();
         long term = shared.replica().leaderTerm();
-        List<TreeOp> expired = ++ticks % TICKS_PER_SWEEP == 0
-                ? reaper.collectDeletions(shared.treeCache().tree())
-                : List.of();
+        if (++ticks % TICKS_PER_SWEEP == 0) {
+            sweep();
+        }
         if (term == 0) {
             haveServicesChanged = true; // reconcile on becoming leader
             bridge.forget();
         } else if (!isLeaderTaskRunning) {
-            runLeaderTasks(term, expired);
+            runLeaderTasks(term);
         }
+        expired = List.of();
+    }
+
+    /** Runs the timers of nodes only with a quorum, because no client can write a TTL node again without one. */
+    private void sweep() {
+        CompletionStage<?> quorum = shared.treeCache().tree().expirable().isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : shared.replica().confirmQuorum();
+        var unused = quorum.thenRunAsync(
+                () -> {
+                    nodeClock.confirm();
+                    expired = reaper.collectDeletions(shared.treeCache().tree());
+                },
+                shared.loop());
     }
 
     private void checkSessionOwners() {
@@ -142,7 +165,7 @@ public final class ZooKeeperAdapter {
         }
     }
 
-    private void runLeaderTasks(long term, List<TreeOp> expired) {
+    private void runLeaderTasks(long term) {
         CompletionStage<?> work;
         if (!expired.isEmpty()) {
             work = shared.treeCache().writeEach(term, expired);

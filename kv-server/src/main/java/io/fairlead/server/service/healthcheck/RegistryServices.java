@@ -62,7 +62,8 @@ public final class RegistryServices implements AutoCloseable {
                     ? List.of()
                     : Stream.<TaskScheduler.Task>concat(
                                     MissedHeartbeatMonitor.of(replica, registry, term, registered),
-                                    CriticalCheckMonitor.of(registry, term, registered.instance()))
+                                    CriticalCheckMonitor.of(
+                                            registry, replica.leaseClock(), term, registered.instance()))
                             .toList();
         }
     }
