@@ -13,11 +13,13 @@ import org.slf4j.Marker;
 
 /**
  * Replaces each event with a {@link SafeEvent} before any appender receives it. This covers Logback configuration files
- * that do not use {@link Repeats}.
+ * that do not use {@link Repeats}. It also applies what such a file sets for {@link FormerLoggers}.
  *
  * <p><b>Threads:</b> any.
  */
 final class SafeEventFilter extends TurboFilter implements LoggerContextListener {
+    private final FormerLoggers formerLoggers = new FormerLoggers();
+
     private SafeEventFilter() {}
 
     static void install(LoggerContext context) {
@@ -31,13 +33,17 @@ final class SafeEventFilter extends TurboFilter implements LoggerContextListener
     @Override
     public FilterReply decide(
             @Nullable Marker marker,
-            Logger logger,
+            Logger origin,
             Level level,
             @Nullable String format,
             Object @Nullable [] arguments,
             @Nullable Throwable failure) {
-        if (format == null) {
-            return FilterReply.NEUTRAL; // a query such as isDebugEnabled()
+        Logger logger = formerLoggers.select(origin);
+        if (format == null) { // a query such as isDebugEnabled()
+            if (logger.equals(origin)) {
+                return FilterReply.NEUTRAL;
+            }
+            return level.isGreaterOrEqual(logger.getEffectiveLevel()) ? FilterReply.ACCEPT : FilterReply.DENY;
         }
         LoggerContext context = logger.getLoggerContext();
         // Logback stops at this filter, so the user's filters are applied here.

@@ -174,6 +174,25 @@ class SafeEventTest {
     }
 
     @Test
+    void a_former_logger_name_applies_unless_the_current_one_is_configured() {
+        SafeEventFilter.install(context);
+        context.getLogger("io.fairlead.server").setLevel(Level.INFO);
+        context.getLogger("io.fairlead.server").addAppender(written);
+        context.getLogger("io.fairlead.server").setAdditive(false);
+        context.getLogger("io.fairlead.server.registry").setLevel(Level.DEBUG);
+        context.getLogger("io.fairlead.server.tls.FailedClients").setLevel(Level.OFF);
+        var cache = context.getLogger("io.fairlead.server.service.registry.RegistryCache");
+
+        assertThat(cache.isDebugEnabled()).isTrue();
+        cache.debug("shown");
+        context.getLogger("io.fairlead.server.tls.HandshakeFailureLogger").warn("silenced");
+        context.getLogger("io.fairlead.server.service").setLevel(Level.INFO);
+        cache.debug("hidden");
+
+        assertThat(written.list).extracting(ILoggingEvent::getFormattedMessage).containsExactly("shown");
+    }
+
+    @Test
     void audit_records_are_bounded_escaped_and_redacted(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("audit");
         try (AuditLog log = AuditLog.open(new AuditRules(file.toString(), false, 1, 1), Clock.systemUTC())) {
