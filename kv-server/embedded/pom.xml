@@ -26,8 +26,7 @@
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></exclusion>
         <exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
-        <!-- Vert.x gRPC declares Guava, but no class in this jar or its dependencies refers to it. -->
-        <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
+        <!-- Guava is unused, but stays: programs compile against it through this artifact. -->
       </exclusions>
     </dependency>
   </dependencies>
