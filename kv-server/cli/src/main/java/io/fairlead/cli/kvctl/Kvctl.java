@@ -222,7 +222,7 @@ public final class Kvctl {
                 .setColorScheme(session.terminal().colorScheme())
                 .setDefaultValueProvider(
                         argument -> argument instanceof OptionSpec option && GlobalOptions.isGlobal(option)
-                                ? environmentValue(option)
+                                ? defaultValue(option)
                                 : null)
                 .setParameterExceptionHandler((wrong, all) -> handleUsageError(wrong))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -232,6 +232,16 @@ public final class Kvctl {
                     throw failure;
                 })
                 .execute(arguments.toArray(String[]::new));
+    }
+
+    /** Defragmenting responds when the space is free, which can take minutes. */
+    private @Nullable String defaultValue(OptionSpec option) {
+        String value = environmentValue(option);
+        return value == null
+                        && option.longestName().equals("--command-timeout")
+                        && matchingCommands(commandName()).equals(List.of("defrag"))
+                ? "10m"
+                : value;
     }
 
     private CommandLine commandLine(List<String> names) {

@@ -107,6 +107,19 @@ class AccessCommandsTest {
     }
 
     @Test
+    void a_key_can_be_a_plain_word_or_the_name_of_a_type() {
+        teams.role("words");
+        List<String> keys = List.of("a m", "node", "--prefix service");
+
+        keys.forEach(one -> output("role grant words read " + one));
+        assertThat(output("role grants words").lines())
+                .containsExactly("read etcd keys [a, m)", "read etcd keys node", "read etcd keys [service, servicf)");
+
+        keys.forEach(one -> output("role revoke words " + one));
+        assertThat(output("role grants words")).doesNotContain("etcd keys");
+    }
+
+    @Test
     void a_token_is_printed_alone_and_authenticates_until_it_is_revoked() {
         String printed = output("token create ci --role reader");
         String token = " --token=" + printed.strip();
@@ -188,7 +201,7 @@ class AccessCommandsTest {
                 "role grant reader read documents orders | role grant-permission",
                 "role grant reader read /key --namespace prod | role grant-permission",
                 "role grant reader read service a --from-key | only to etcd keys",
-                "role grant reader read service | NAME of the service is missing",
+                "role grant reader read service --group g | NAME of the service is missing",
                 "role grant reader fly service a | must be read or write",
                 "role grant nobody read service a | the role does not exist",
                 "role revoke reader service a | no grant of exactly this resource",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "defrag",
         description = "Frees the disk space of deleted and compacted keys, one member at a time.",
-        footer = {"  kvctl defrag", "  kvctl defrag --cluster --command-timeout 60s"})
+        footer = {"  kvctl defrag", "  kvctl defrag --cluster"})
 public final class DefragCommand implements Runnable {
     private final CommandContext session;
 

@@ -143,7 +143,8 @@ public final class GlobalOptions {
             paramLabel = "TIME",
             defaultValue = "5s",
             converter = GoDurationConverter.class,
-            description = "Timeout for each request, except for long-running ones such as watch and lock. Default: 5s.")
+            description = "Timeout for each request, except for long-running ones such as watch and lock. Default: 5s;"
+                    + " 10m for defrag.")
     Duration commandTimeout = Duration.ofSeconds(5);
 
     @Option(

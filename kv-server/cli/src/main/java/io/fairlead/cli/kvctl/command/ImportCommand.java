@@ -67,7 +67,7 @@ public final class ImportCommand implements Runnable {
             description = "The charset of the file, such as GBK or ISO-8859-1. By default it is detected.")
     String charset = "";
 
-    @Option(names = "--no-validate", description = "Skip the syntax check: of duplicate keys in YAML, import the last.")
+    @Option(names = "--no-validate", description = "Do not warn of duplicate keys in YAML.")
     boolean skipsValidation;
 
     /** A transaction takes each key once, so the last value of a key counts. */

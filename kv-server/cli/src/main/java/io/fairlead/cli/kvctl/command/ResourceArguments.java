@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.common.Spelling;
 import io.fairlead.server.service.access.ResourceType;
 import java.io.File;
 import java.util.Arrays;
@@ -41,14 +42,32 @@ final class ResourceArguments {
     boolean isFromKey;
 
     /**
-     * Whether the arguments are {@code KEY [END]}: as in etcdctl, the command then abbreviates the one for keys. A word
-     * that is followed by a name is taken for a misspelled type, because as a range it could grant far too many keys.
+     * Whether the arguments are {@code KEY [END]}: as in etcdctl, the command then abbreviates the one for keys. A
+     * misspelled type is not taken for the start of a range, which could grant far too many keys.
      */
-    boolean selectsKeys(String type, @Nullable List<String> names) {
-        return namespace == null
-                && group == null
-                && !labels().contains(type.toLowerCase(Locale.ROOT))
-                && (names == null || (names.size() == 1 && !type.matches("[A-Za-z_-]+")));
+    boolean selectsKeys(String type, @Nullable List<String> names, Terminal terminal) {
+        if (namespace != null || group != null || (names != null && names.size() > 1)) {
+            return false;
+        }
+        if (!type.matches("[A-Za-z_-]+")) {
+            return true;
+        }
+        boolean resemblesType = labels().stream()
+                .anyMatch(label -> Spelling.resembles(type, label) || (type.length() > 2 && label.contains(type)));
+        if (names == null) {
+            if (labels().contains(type.toLowerCase(Locale.ROOT))) {
+                terminal.warn("Note: '" + type + "' is taken for an etcd key, because no NAME follows it.");
+            }
+            return true;
+        }
+        String end = names.get(0);
+        boolean isRange = end.startsWith(type)
+                ? !labels().contains(type.toLowerCase(Locale.ROOT))
+                : !resemblesType && !end.endsWith("*") && (end.isEmpty() || type.compareTo(end) < 0);
+        if (isRange) {
+            terminal.warn("Note: '" + type + "' is not a resource type, so it starts a range of etcd keys.");
+        }
+        return isRange;
     }
 
     private static List<String> labels() {

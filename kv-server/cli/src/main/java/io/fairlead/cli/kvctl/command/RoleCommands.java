@@ -125,7 +125,7 @@ public final class RoleCommands {
                             description = ResourceArguments.NAME)
                     @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
-        if (resource.selectsKeys(type, names)) {
+        if (resource.selectsKeys(type, names, session.terminal())) {
             grantPermission(
                     role, access, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
             return;
@@ -152,7 +152,7 @@ public final class RoleCommands {
                             description = ResourceArguments.NAME)
                     @Nullable List<String> names,
             @Mixin ResourceArguments resource) {
-        if (resource.selectsKeys(type, names)) {
+        if (resource.selectsKeys(type, names, session.terminal())) {
             revokePermission(role, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
             return;
         }

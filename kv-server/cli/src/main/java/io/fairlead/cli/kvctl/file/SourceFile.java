@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * @param path its location
  * @param charset the charset that the user named; empty to detect it
  * @param validates false to accept what only the syntax check refuses
- * @param notes receives the charset of a file that is not UTF-8, so that the user can notice a wrong detection
+ * @param notes receives warnings, and the charset of a file that is not UTF-8, so that the user can notice a wrong detection
  */
 public record SourceFile(Path path, String charset, boolean validates, Consumer<String> notes) {
     /** Opens the text, without its byte order mark. */

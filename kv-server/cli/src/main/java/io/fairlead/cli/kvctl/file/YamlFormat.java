@@ -92,7 +92,7 @@ final class YamlFormat implements KeyFileFormat {
             try {
                 YamlValidator.check(text, true);
             } catch (ConfigException e) {
-                throw new IOException(source.error(e).getMessage() + "; --no-validate imports its last value", e);
+                source.notes().accept("Warning: " + source.error(e).getMessage() + "; the last value is imported");
             }
         }
         LoaderOptions options = new LoaderOptions();

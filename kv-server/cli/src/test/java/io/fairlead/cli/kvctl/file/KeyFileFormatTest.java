@@ -98,9 +98,10 @@ class KeyFileFormatTest {
     }
 
     @Test
-    void no_value_is_dropped_without_an_error() throws IOException {
+    void no_value_is_dropped_without_a_message() throws IOException {
         assertThatThrownBy(() -> readYaml("a: 1\n---\nb: 2\n")).hasMessageContaining("line 3: a second document");
-        assertThatThrownBy(() -> readYaml("a: 1\na: 2\n")).hasMessageContainingAll("duplicate key", "--no-validate");
+        assertThat(readYaml("a: 1\na: 2\n")).containsExactly(entry("a", "2"));
+        assertThat(notes).anyMatch(note -> note.contains("duplicate key"));
         assertThat(read("a.yml", "a: 1\na: 2\n".getBytes(UTF_8), "", false)).containsExactly(entry("a", "2"));
         byte[] twoOnOneLine = "{\"key\":\"a\",\"value\":\"1\"}".repeat(2).getBytes(UTF_8);
         assertThatThrownBy(() -> read("a.jsonl", twoOnOneLine, "", true)).hasMessageContaining("one object per line");
