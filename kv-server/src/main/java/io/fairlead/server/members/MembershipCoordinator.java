@@ -199,7 +199,7 @@ public final class MembershipCoordinator {
         long added = id;
         return health.of(current).thenCompose(voters -> {
             rules.checkCanAdd(isLearner, known, voters);
-            rules.checkQuorumAfterAdding(voters);
+            rules.checkQuorumAfterAdding(voters, health.minConnected());
             return change(added, new Membership(members(current, current.voters()), learners), version);
         });
     }

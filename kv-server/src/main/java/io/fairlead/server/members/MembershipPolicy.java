@@ -2,6 +2,7 @@ package io.fairlead.server.members;
 
 import io.fairlead.kv.proto.Member;
 import io.fairlead.server.members.MemberException.Reason;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -31,9 +32,12 @@ public record MembershipPolicy(boolean strict, int maxLearners) {
         }
     }
 
-    /** As in etcd, the healthy voters must be a majority even if the new member, or learner, voted and never started. */
-    void checkQuorumAfterAdding(VoterHealth.Voters voters) {
-        if (voters.count() > 1) {
+    /**
+     * With a health interval, as in etcd, the healthy voters must be a majority even if the new member voted and never
+     * started. Safety does not need this, because every member joins as a learner.
+     */
+    void checkQuorumAfterAdding(VoterHealth.Voters voters, Duration healthInterval) {
+        if (voters.count() > 1 && !healthInterval.isZero()) {
             checkHealthyQuorum(voters.healthy().size(), voters.count() + 1);
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fairlead.kv.proto.Member;
 import io.fairlead.server.members.VoterHealth.Voters;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -15,12 +16,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MembershipPolicyTest {
     @ParameterizedTest
     @CsvSource({"1, 1, true", "2, 2, true", "3, 2, false", "4, 3, true", "5, 4, true", "5, 3, false"})
-    void adding_needs_a_majority_without_the_new_member(int voters, int healthy, boolean isAccepted) {
+    void adding_needs_a_majority_without_the_new_member_only_with_a_health_interval(
+            int voters, int healthy, boolean isAccepted) {
         Voters state = new Voters(voters, ids(voters), ids(healthy));
 
-        assertThat(catchThrowable(() -> new MembershipPolicy(true, 1).checkQuorumAfterAdding(state)) == null)
+        assertThat(catchThrowable(() ->
+                                new MembershipPolicy(true, 1).checkQuorumAfterAdding(state, Duration.ofSeconds(5)))
+                        == null)
                 .isEqualTo(isAccepted);
-        new MembershipPolicy(false, 1).checkQuorumAfterAdding(state);
+        new MembershipPolicy(false, 1).checkQuorumAfterAdding(state, Duration.ofSeconds(5));
+        new MembershipPolicy(true, 1).checkQuorumAfterAdding(state, Duration.ZERO);
     }
 
     @ParameterizedTest
