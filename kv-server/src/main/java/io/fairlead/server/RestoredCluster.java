@@ -1,5 +1,6 @@
 package io.fairlead.server;
 
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.kv.KvStateMachine;
@@ -8,15 +9,18 @@ import io.fairlead.raft.message.Member;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.server.bootstrap.DataDirectory;
 import io.fairlead.server.bootstrap.TempDirectory;
+import io.fairlead.server.common.DurableFiles;
 import io.fairlead.server.settings.Program;
 import io.fairlead.server.settings.ServerConfigParser;
 import io.fairlead.server.settings.SettingSources;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
@@ -30,7 +34,6 @@ import java.util.function.LongConsumer;
 /** Creates the data directories of a new cluster from a backup. Its members may differ from the original ones. */
 public final class RestoredCluster {
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final int DIGEST_BYTES = 32;
 
     private RestoredCluster() {}
 
@@ -112,28 +115,24 @@ public final class RestoredCluster {
         }
         long clusterId = all.size() == 1
                 ? RANDOM.nextLong()
-                : deriveClusterId(backup, terms + "\n" + initialCluster + "\n" + token);
+                : deriveClusterId(
+                        backup,
+                        terms.revision() + " " + terms.skipped() + " " + terms.skipsToClock() + " "
+                                + ClusterMember.clusterId(all) + " " + FeatureLevel.SUPPORTED);
         Path directory = Objects.requireNonNull(data.toAbsolutePath().getParent());
         build(backup, terms, directory, all, clusterId, own, member -> data, progress);
     }
 
-    /** Derives a cluster id that is the same for the same backup and arguments. */
+    /** Derives the cluster ID from all that determines the store, so that members with different stores reject each other. */
     private static long deriveClusterId(Path backup, String parameters) throws IOException {
         if (Files.isDirectory(backup)) {
             throw new IOException(
                     backup + " is a data directory, not a backup file: restore all members in one command, or"
                             + " restore a single-member cluster");
         }
-        try (FileChannel file = FileChannel.open(backup)) {
-            ByteBuffer digest = ByteBuffer.allocate((int) Math.min(DIGEST_BYTES, file.size()));
-            while (digest.hasRemaining()) {
-                if (file.read(digest, file.size() - digest.remaining()) < 0) {
-                    throw new IOException(
-                            backup + " was truncated while it was being read: try again when the backup is complete");
-                }
-            }
+        try (InputStream file = Files.newInputStream(backup)) {
             MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            sha256.update(digest.flip());
+            file.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
             return ByteBuffer.wrap(sha256.digest(parameters.getBytes(StandardCharsets.UTF_8)))
                     .getLong();
         } catch (NoSuchAlgorithmException e) {
@@ -163,7 +162,7 @@ public final class RestoredCluster {
                 store.close();
             }
             for (ClusterMember member : members) {
-                Files.move(temp.path().resolve("member-" + member.name()), targetOf.apply(member.name()));
+                DurableFiles.move(temp.path().resolve("member-" + member.name()), targetOf.apply(member.name()));
             }
         }
     }
@@ -190,6 +189,7 @@ public final class RestoredCluster {
             Path data = directory.resolve("member-" + member.name());
             DataDirectory.prepare(data);
             seed.plant(data, member.id(), RANDOM.nextLong(), snapshot);
+            DataDirectory.recordFeatureLevel(data, FeatureLevel.SUPPORTED);
         }
     }
 }

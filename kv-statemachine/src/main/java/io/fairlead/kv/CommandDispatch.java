@@ -28,6 +28,7 @@ import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.QuotaAlarmRequest;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
@@ -125,6 +126,7 @@ final class CommandDispatch {
                     STORE_HASH,
                     AUTH,
                     ACCESS,
+                    SET_TOKEN_KEY,
                     RAISE_FEATURE_LEVEL,
                     SKIP_REVISIONS -> Effect.REMARKS;
         };
@@ -150,6 +152,7 @@ final class CommandDispatch {
                     STORE_HASH,
                     AUTH,
                     ACCESS,
+                    SET_TOKEN_KEY,
                     RAISE_FEATURE_LEVEL,
                     SKIP_REVISIONS -> Need.ROOT;
         };
@@ -185,6 +188,12 @@ final class CommandDispatch {
             }
             case AUTH -> auth.execute((ChangeAuthRequest) request);
             case ACCESS -> auth.execute((ChangeAccessRequest) request);
+            case SET_TOKEN_KEY -> {
+                if (auth.setTokenKey(((SetTokenKeyRequest) request).getTokenKey())) {
+                    comparisons.storesRepaired();
+                }
+                yield KvResult.of(store.keys().revision());
+            }
             case ATOMIC_WRITE ->
                 atomicWrites.execute((AtomicWriteRequest) request, user, command.term(), maxAnswerBytes);
             case RAISE_FEATURE_LEVEL -> raiseFeatureLevel(((RaiseFeatureLevelRequest) request).getLevel());

@@ -5,7 +5,7 @@ package io.fairlead.kv;
  * it differently. Each names the class that has its fallback for lower levels. A request for a feature without a
  * fallback is rejected.
  *
- * <p>A released level is frozen: a new feature gets {@link FeatureLevel#SUPPORTED}, which is raised after each release.
+ * <p>A released level is frozen. A new feature gets the lowest level that has not been released.
  */
 public enum Feature {
     /**
@@ -51,7 +51,9 @@ public enum Feature {
     /** A leader's own changes of znodes apply only in its term. Fallback: {@code TreeCache}. */
     ZOOKEEPER_FENCING(2),
     /** Znodes can be imported with their versions and times. */
-    ZNODE_IMPORT(2);
+    ZNODE_IMPORT(2),
+    /** {@link KvCommand.Kind#SET_TOKEN_KEY}, which gives restored members one key for login tokens. */
+    SHARED_TOKEN_KEY(3);
 
     private final int level;
 

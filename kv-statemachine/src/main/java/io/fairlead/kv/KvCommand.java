@@ -21,6 +21,7 @@ import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.QuotaAlarmRequest;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.proto.SetTokenKeyRequest;
 import io.fairlead.kv.proto.SkipRevisionsRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.proto.TreeRequest;
@@ -89,7 +90,9 @@ public final class KvCommand {
          */
         SKIP_REVISIONS(40, SkipRevisionsRequest.parser()),
         /** A {@code ChangeAccessRequest}: changes a grant by resource, an API token or an anonymous user. */
-        ACCESS(41, ChangeAccessRequest.parser());
+        ACCESS(41, ChangeAccessRequest.parser()),
+        /** A {@code SetTokenKeyRequest}: gives all members the same key for login tokens. */
+        SET_TOKEN_KEY(42, SetTokenKeyRequest.parser());
 
         private static final Kind[] ALL = values();
 
@@ -119,6 +122,7 @@ public final class KvCommand {
                 case QUOTA_ALARM -> Feature.ALARM_ORIGINS.level();
                 case SKIP_REVISIONS -> Feature.REVISION_SKIPS.level();
                 case ACCESS -> Feature.RESOURCE_GRANTS.level();
+                case SET_TOKEN_KEY -> Feature.SHARED_TOKEN_KEY.level();
             };
         }
 

@@ -1,6 +1,5 @@
 package io.fairlead.kv;
 
-import com.google.protobuf.ByteString;
 import io.fairlead.kv.apply.StoreWriter;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltFile;
@@ -21,7 +20,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,13 +31,14 @@ import java.util.function.LongConsumer;
  * Restores a store from a backup that {@link KvBackup} has written, or that {@code etcdctl snapshot save} has taken
  * from etcd. Revisions, key versions and the readable history are preserved.
  *
- * <p>The members of the old cluster and their alarms are not restored.
+ * <p>Equal arguments give equal stores. The members of the old cluster, their alarms and the key that signed its login
+ * tokens are not restored. The store has the level {@link FeatureLevel#SUPPORTED}, because older backups do not say
+ * which level their data needs.
  *
  * <p><b>Threads:</b> one. <b>Memory:</b> a few MiB, plus the IDs of the leases.
  */
 public final class KvRestore {
     private static final int MAX_BATCH_BYTES = 8 << 20;
-    private static final int TOKEN_KEY_BYTES = 32;
 
     /** The TTL of a lease that ended after the restored revision. A client that is still running can renew it. */
     private static final long ENDED_LEASE_SECONDS = 60;
@@ -137,10 +136,26 @@ public final class KvRestore {
                 } finally {
                     store.committed().release();
                 }
+                raiseFeatureLevel(db, options);
                 db.flush(true);
             } finally {
                 db.release();
             }
+        }
+    }
+
+    /**
+     * Comes last, so that limits which the source did not have reject none of its log entries. A new writer counts the
+     * usage of those limits, which is stored from this level on.
+     */
+    private static void raiseFeatureLevel(KvDatabase db, KvOptions options) {
+        StoreWriter store = new StoreWriter(db, options);
+        View before = store.committed();
+        try {
+            store.featureLevel().raise(FeatureLevel.SUPPORTED);
+            store.commit().release();
+        } finally {
+            before.release();
         }
     }
 
@@ -163,7 +178,7 @@ public final class KvRestore {
             store.keys().skipTo(terms.revision);
         }
         keepLeased();
-        signAnew();
+
         // A store that follows the clock already must not get ahead of it.
         boolean isAtClock = terms.skipsToClock
                 && RestoredRevisions.isClockBased(store.keys().revision());
@@ -282,16 +297,5 @@ public final class KvRestore {
             return true;
         });
         return state.build();
-    }
-
-    /** Replaces the token signing key, which invalidates the tokens of the old cluster. */
-    private void signAnew() {
-        AuthState state = store.auth().accounts().state();
-        if (state.getEnabled()) {
-            byte[] key = new byte[TOKEN_KEY_BYTES];
-            new SecureRandom().nextBytes(key);
-            store.auth()
-                    .set(state.toBuilder().setTokenKey(ByteString.copyFrom(key)).build());
-        }
     }
 }

@@ -421,6 +421,11 @@ public final class KvStore {
         return readView(view -> view.table(StoreComparison.class).getDifferingList());
     }
 
+    /** {@return whether a cause of the CORRUPT alarm was repaired, so that the next corruption check may clear it} */
+    public boolean awaitsAlarmRecheck() {
+        return readView(view -> view.table(StoreComparison.class).getRechecksAlarm());
+    }
+
     /** Sets the listener for corruption checks, replacing the previous one. */
     public void onComparison(ComparisonListener listener) {
         comparisonListener = listener;

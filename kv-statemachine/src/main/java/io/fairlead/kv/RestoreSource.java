@@ -1,6 +1,7 @@
 package io.fairlead.kv;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltFile;
 import io.fairlead.kv.bolt.DamagedFileException;
 import io.fairlead.kv.wal.LoggedEntry;
@@ -51,6 +52,11 @@ record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) imple
                         file,
                         "it does not end with the SHA-256 checksum of a snapshot; to restore a copied database"
                                 + " file, use --skip-hash-check");
+            }
+            long level = number(database, EtcdBuckets.FEATURE_LEVEL, 0);
+            if (level > FeatureLevel.SUPPORTED) {
+                throw new IOException(path + " has feature level " + level + ", but this release supports only level "
+                        + FeatureLevel.SUPPORTED + ": use the release that wrote the backup, or a newer one");
             }
             isOpen = true;
             return new RestoreSource(path, database, rest);

@@ -3,12 +3,15 @@ package io.fairlead.kv;
 import static io.fairlead.kv.TestStore.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.MessageLite;
 import io.fairlead.kv.comparison.ComparisonTimes;
 import io.fairlead.kv.comparison.StoreComparer;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AlarmRequest.AlarmAction;
 import io.fairlead.kv.proto.AlarmType;
+import io.fairlead.kv.proto.ChangeAuthRequest;
+import io.fairlead.kv.proto.EnableAuth;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.rocks.Directories;
 import io.fairlead.raft.RaftStatus;
@@ -176,6 +179,70 @@ class ComparisonTest {
                 .containsExactly(
                         AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).build());
         assertThat(put("c", "1").error()).isEqualTo(KvError.CORRUPT);
+    }
+
+    private void propose(KvCommand.Kind kind, MessageLite request) {
+        assertThat(cluster.get(cluster.member(2).propose(KvCommand.encode(kind, KvCommand.Origin.NONE, request)))
+                        .isError())
+                .isFalse();
+    }
+
+    private static ChangeAuthRequest enable(String tokenKey) {
+        return ChangeAuthRequest.newBuilder()
+                .setEnable(EnableAuth.newBuilder().setTokenKey(bytes(tokenKey)))
+                .build();
+    }
+
+    /** Gives each member its key, as a restore at feature level 2 did. */
+    private void enableAuthentication(String... tokenKeys) {
+        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raise(2));
+        ChangeAuthRequest.Builder change = ChangeAuthRequest.newBuilder();
+        change.getAddUserBuilder().setName("root");
+        propose(KvCommand.Kind.AUTH, change.build());
+        change.getGrantRoleBuilder().setUser("root").setRole("root");
+        propose(KvCommand.Kind.AUTH, change.build());
+        for (int member = 2; member <= 3; member++) {
+            var own = KvCommand.encode(KvCommand.Kind.AUTH, KvCommand.Origin.NONE, enable(tokenKeys[member - 1]));
+            cluster.member(member).machine.apply(new Command(cluster.log.size() + 1, 1, own, false));
+        }
+        propose(KvCommand.Kind.AUTH, enable(tokenKeys[0]));
+    }
+
+    private List<String> tokenKeysAfterUpgrade() {
+        propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raise(FeatureLevel.SUPPORTED));
+        cluster.pass(Duration.ofSeconds(5));
+        return cluster.members.stream()
+                .map(member ->
+                        member.machine.store().accounts().state().getTokenKey().toStringUtf8())
+                .toList();
+    }
+
+    @Test
+    void upgrade_makes_token_keys_equal_and_clears_the_alarm_that_they_caused() {
+        enableAuthentication("first", "second", "third");
+        cluster.pass(Duration.ofMinutes(61));
+        assertThat(put("c", "1").error()).isEqualTo(KvError.CORRUPT);
+
+        assertThat(tokenKeysAfterUpgrade()).containsOnly("first");
+
+        assertThat(put("c", "1").isError()).isFalse();
+        cluster.pass(Duration.ofMinutes(61));
+        assertThat(put("c", "2").isError()).isFalse();
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void upgrade_keeps_equal_token_keys_and_an_alarm_that_has_another_cause() {
+        enableAuthentication("same", "same", "same");
+        goWrong(2, "2");
+        goWrong(3, "3");
+        put("b", "right");
+        cluster.pass(Duration.ofMinutes(61));
+
+        assertThat(tokenKeysAfterUpgrade()).containsOnly("same");
+
+        assertThat(put("c", "1").error()).isEqualTo(KvError.CORRUPT);
+        assertThat(cluster.member(1).machine.store().awaitsAlarmRecheck()).isFalse();
     }
 
     @Test

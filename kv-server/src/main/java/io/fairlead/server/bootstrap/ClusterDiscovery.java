@@ -14,12 +14,12 @@ import io.fairlead.kv.proto.RangeResponse;
 import io.fairlead.server.ClusterMember;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
+import io.fairlead.server.common.DurableFiles;
 import io.fairlead.server.settings.ServerConfigParser;
 import io.fairlead.server.settings.SettingValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -87,8 +87,7 @@ public final class ClusterDiscovery {
             }
             LOG.info("discovered the initial members: members={}", members);
             ServerConfig discovered = ServerConfigParser.read(values.with(INITIAL_CLUSTER, members));
-            Files.deleteIfExists(file);
-            Files.writeString(file, members, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+            DurableFiles.write(file, members);
             return discovered;
         } catch (IOException e) {
             throw new StartException("cluster discovery failed: " + e, e);

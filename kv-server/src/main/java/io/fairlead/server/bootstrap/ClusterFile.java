@@ -1,15 +1,11 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.server.common.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,15 +88,6 @@ public final class ClusterFile {
         StringBuilder text = new StringBuilder().append(token).append('\n');
         names.forEach((member, name) ->
                 text.append(Long.toHexString(member)).append(' ').append(name).append('\n'));
-        Path tempFile = file.resolveSibling(NAME + ".new");
-        try (FileChannel channel = FileChannel.open(
-                tempFile, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text.toString());
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.write(file, text.toString());
     }
 }

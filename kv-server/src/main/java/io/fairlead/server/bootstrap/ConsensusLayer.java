@@ -103,8 +103,8 @@ public record ConsensusLayer(
         RaftGroup<KvResult> group = node.openGroup(DataDirectory.KV_GROUP, membership, machine);
         startup.track(group);
         boolean isUpgradedFromPreview = DataDirectory.upgradeFromPreview(config.dataDirectory());
-        machine.store().onFeatureLevel(level -> DataDirectory.recordFeatureLevel(config.dataDirectory(), level));
-        DataDirectory.recordFeatureLevel(config.dataDirectory(), machine.store().featureLevel());
+        machine.store().onFeatureLevel(level -> recordFeatureLevel(config, level));
+        recordFeatureLevel(config, machine.store().featureLevel());
         peerHandler.setFeatureLevel(machine.store()::featureLevel);
         BiConsumer<Long, String> onMemberName = nameListener(node, group, config);
         Members members = new Members(
@@ -158,6 +158,11 @@ public record ConsensusLayer(
         MemberPublisher publisher = new MemberPublisher(
                 group, machine.store(), worker, memberInfo(config), new SecureRandom().nextLong(), onMemberName);
         return publisher.published().thenCompose(done -> LearnerPromoter.whenPromoted(group));
+    }
+
+    private static void recordFeatureLevel(ServerConfig config, int level) {
+        DataDirectory.recordFeatureLevel(config.dataDirectory(), level);
+        LOG.info("cluster feature level: level={}", level);
     }
 
     private static Member memberInfo(ServerConfig config) {

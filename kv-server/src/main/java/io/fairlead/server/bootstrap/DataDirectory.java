@@ -10,6 +10,7 @@ import io.fairlead.server.HostPort;
 import io.fairlead.server.Remedy;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
+import io.fairlead.server.common.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -79,7 +80,7 @@ public final class DataDirectory {
 
     /** Marks the store as corrupt. The next start discards it and resynchronizes from peers. */
     static void markStoreCorrupt(Path path) throws IOException {
-        Files.writeString(path.resolve(CORRUPT_MARKER), "");
+        DurableFiles.write(path.resolve(CORRUPT_MARKER), "");
     }
 
     /** Removes a store that is marked as corrupt. Keeps it for diagnosis if there is enough disk space. */
@@ -97,7 +98,8 @@ public final class DataDirectory {
             delete(store);
             LOG.warn("resynchronizing the store from peers");
         }
-        Files.delete(path.resolve(CORRUPT_MARKER));
+        DurableFiles.sync(path); // Otherwise a power loss could bring back the store without its marker.
+        DurableFiles.delete(path.resolve(CORRUPT_MARKER));
     }
 
     private static long sizeOf(Path tree) throws IOException {
@@ -137,7 +139,7 @@ public final class DataDirectory {
 
     private void create() throws IOException {
         try {
-            Files.createDirectories(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+            DurableFiles.createDirectories(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         } catch (AccessDeniedException e) {
             String user = System.getProperty("user.name", "");
             throw new StartException(
@@ -218,14 +220,14 @@ public final class DataDirectory {
     static boolean upgradeFromPreview(Path path) throws IOException {
         Path names = path.resolve("raft").resolve("2");
         if (Files.isDirectory(names)) {
-            Files.writeString(path.resolve(PREVIEW_MARKER), "");
+            DurableFiles.write(path.resolve(PREVIEW_MARKER), "");
             delete(names);
         }
         return Files.exists(path.resolve(PREVIEW_MARKER));
     }
 
     /** Above the initial level, changes the directory's format so that earlier releases refuse it: they would skip commands. */
-    static void recordFeatureLevel(Path path, int level) {
+    public static void recordFeatureLevel(Path path, int level) {
         if (level <= FeatureLevel.INITIAL) {
             return;
         }
@@ -235,7 +237,6 @@ public final class DataDirectory {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot record the feature level in " + path, e);
         }
-        LOG.info("cluster feature level: level={}", level);
     }
 
     static void delete(Path tree) throws IOException {

@@ -7,13 +7,12 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
 import io.fairlead.kv.proto.SkipRevisionsRequest;
 import io.fairlead.raft.RaftGroup;
+import io.fairlead.server.common.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -33,13 +32,7 @@ public final class RecoveryMarkers {
 
     /** Records that the cluster is about to be replaced by one that may lack acknowledged writes. */
     public static void markForcedRecovery(Path data, long oldClusterId) throws IOException {
-        Files.writeString(
-                data.resolve(FORCED),
-                Long.toString(oldClusterId),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
-        sync(data);
+        DurableFiles.write(data.resolve(FORCED), Long.toString(oldClusterId));
     }
 
     /**
@@ -62,8 +55,7 @@ public final class RecoveryMarkers {
                     "revisions skipped after a forced recovery, so that none is used twice: revision={}",
                     skipped.revision());
         }
-        Files.delete(data.resolve(FORCED));
-        sync(data);
+        DurableFiles.delete(data.resolve(FORCED));
     }
 
     /** Both commands may be applied twice. An attempt times out while a long log is replayed. */
@@ -86,7 +78,7 @@ public final class RecoveryMarkers {
     /** Records that the store's files have everything that this member has served, and at least the log up to an index. */
     public static void markCleanStop(Path data, long appliedIndex) {
         try {
-            Files.writeString(data.resolve(CLEAN_STOP), Long.toString(appliedIndex));
+            DurableFiles.write(data.resolve(CLEAN_STOP), Long.toString(appliedIndex));
         } catch (IOException e) {
             LOG.warn(
                     "cannot record the clean stop; the next start may need a leader for local reads: {}", e.toString());
@@ -96,9 +88,7 @@ public final class RecoveryMarkers {
     /** The index of the previous run's clean stop; empty after a crash. Removes the mark, so that it does not outlive a crash of this run. */
     public static OptionalLong takeCleanStop(Path data) throws IOException {
         OptionalLong index = read(data.resolve(CLEAN_STOP));
-        if (Files.deleteIfExists(data.resolve(CLEAN_STOP))) {
-            sync(data);
-        }
+        DurableFiles.delete(data.resolve(CLEAN_STOP));
         return index;
     }
 
@@ -107,12 +97,6 @@ public final class RecoveryMarkers {
             return OptionalLong.of(Long.parseLong(Files.readString(mark, StandardCharsets.ISO_8859_1)));
         } catch (NoSuchFileException | NumberFormatException e) {
             return OptionalLong.empty(); // A crash has prevented or interrupted the write.
-        }
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.bootstrap;
 
+import io.fairlead.server.common.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ public final class TempDirectory implements AutoCloseable {
 
     /** Creates a temporary directory in {@code directory}, which is created if necessary. */
     public TempDirectory(Path directory, String prefix) throws IOException {
-        Files.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         path = Files.createTempDirectory(directory, prefix);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }

@@ -2,9 +2,11 @@ package io.fairlead.server.replica;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.Feature;
+import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.comparison.TokenKeys;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.auth.ApiTokens;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -105,12 +108,8 @@ public final class Authenticator {
         CompletionStage<?> delay = failedAt != null && replica.nanoTime() - failedAt < SASL_THROTTLE_NANOS
                 ? passwords.verify(hostOf(caller), caller::hasGivenUp, "", ByteString.EMPTY)
                 : CompletableFuture.completedFuture(true);
-        CompletionStage<Login> login = delay.thenCompose(any -> replica.read(
-                named,
-                Need.NOTHING,
-                Freshness.LINEARIZABLE,
-                Length.SHORT,
-                store -> checkSasl(store.accounts(), name, isProved)));
+        CompletionStage<Login> login =
+                delay.thenCompose(any -> readAccounts(named, accounts -> checkSasl(accounts, name, isProved)));
         return replica.auditLogin(named, name, "", login).thenApply(Login::token);
     }
 
@@ -132,17 +131,21 @@ public final class Authenticator {
     }
 
     private CompletionStage<Login> check(Caller caller, String name, String password) {
-        return replica.read(
-                        caller,
-                        Need.NOTHING,
-                        Freshness.LINEARIZABLE,
-                        Length.SHORT,
-                        store -> findUser(store.accounts(), name, password))
+        return readAccounts(caller, accounts -> findUser(accounts, name, password))
                 .thenCompose(found -> found.isApiToken
                         ? CompletableFuture.completedFuture(new Login(ApiTokens.userOf(found.user), password))
                         : passwords
                                 .verify(hostOf(caller), caller::hasGivenUp, password, found.user.getPassword())
                                 .thenApply(matches -> new Login(name, issueToken(found, matches))));
+    }
+
+    /** Reads the current accounts. The first login after a restore has to set the token key before that. */
+    private <T> CompletionStage<T> readAccounts(Caller caller, Function<Accounts, T> read) {
+        return replica.read(caller, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> store)
+                .thenCompose(store -> TokenKeys.isPending(store)
+                        ? replica.write(Caller.SERVER, KvCommand.Kind.SET_TOKEN_KEY, TokenKeys.request(store))
+                                .thenApply(any -> read.apply(store.accounts()))
+                        : CompletableFuture.completedFuture(read.apply(store.accounts())));
     }
 
     /** Hashes a new password, in the same queue as the caller's attempts to authenticate. */

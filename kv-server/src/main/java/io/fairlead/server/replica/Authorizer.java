@@ -8,6 +8,7 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.comparison.TokenKeys;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.watch.WatchRights;
@@ -76,7 +77,9 @@ final class Authorizer {
         }
         AuthState state = accounts.state();
         long revision = tokens.revision(token);
-        return revision > state.getRevision() || (revision == state.getRevision() && !state.getEnabled());
+        // Enabling authentication and setting the token key do not change the revision.
+        return revision > state.getRevision()
+                || (revision == state.getRevision() && (!state.getEnabled() || TokenKeys.isPending(store)));
     }
 
     /**

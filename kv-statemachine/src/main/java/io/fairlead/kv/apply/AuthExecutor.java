@@ -2,6 +2,7 @@ package io.fairlead.kv.apply;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
@@ -135,15 +136,35 @@ public final class AuthExecutor {
         table.set(accounts.state().toBuilder()
                 .setEnabled(true)
                 .setTokenKey(tokenKey)
+                .setTokenKeyShared(store.featureLevel().supports(Feature.SHARED_TOKEN_KEY))
                 .build());
         return false;
+    }
+
+    /**
+     * Replaces a token key that may differ between members. The decision must not depend on the present key.
+     *
+     * @return false if nothing has changed
+     */
+    public boolean setTokenKey(ByteString tokenKey) {
+        AuthState state = accounts.state();
+        if (!state.getEnabled() || state.getTokenKeyShared() || tokenKey.isEmpty()) {
+            return false;
+        }
+        table.set(
+                state.toBuilder().setTokenKey(tokenKey).setTokenKeyShared(true).build());
+        return true;
     }
 
     private boolean disable() {
         if (!accounts.isEnabled()) {
             return false;
         }
-        table.set(accounts.state().toBuilder().clearEnabled().clearTokenKey().build());
+        table.set(accounts.state().toBuilder()
+                .clearEnabled()
+                .clearTokenKey()
+                .clearTokenKeyShared()
+                .build());
         return true;
     }
 

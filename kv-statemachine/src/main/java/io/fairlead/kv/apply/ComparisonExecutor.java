@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> the applier.
  */
 public final class ComparisonExecutor {
+    /** The alarm that stops all writes, because no hash has a majority. */
+    private static final AlarmMember NO_MAJORITY =
+            AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).build();
+
     private final StoreWriter store;
     private final List<StoreHashRequest> found = new ArrayList<>();
 
@@ -30,12 +34,24 @@ public final class ComparisonExecutor {
     /** Begins a comparison; one that is under way is given up. */
     public KvResult begin(CompareStoresRequest request, long index) {
         store.comparisons()
-                .set(StoreComparison.newBuilder()
+                .set(withoutHashes()
                         .setIndex(index)
                         .addAllVoters(request.getVotersList())
-                        .addAllDiffering(store.comparisons().newest().getDifferingList())
                         .build());
         return KvResult.of(store.keys().revision());
+    }
+
+    /** Cancels the comparison in progress, whose hashes are from before a repair, and requests a new one for an alarm. */
+    public void storesRepaired() {
+        boolean hasAlarm = store.alarms().raised().alarms().contains(NO_MAJORITY);
+        store.comparisons().set(withoutHashes().setRechecksAlarm(hasAlarm).build());
+    }
+
+    private StoreComparison.Builder withoutHashes() {
+        return store.comparisons().newest().toBuilder()
+                .clearIndex()
+                .clearVoters()
+                .clearHashes();
     }
 
     /** Takes what a member has; those of earlier comparisons, and what was said before, change nothing. */
@@ -52,26 +68,38 @@ public final class ComparisonExecutor {
     private void judge(List<StoreHashRequest> known, StoreComparison now) {
         List<StoreHashRequest> wrong = wrongIn(now);
         Set<Long> differing = new TreeSet<>(now.getDifferingList());
+        boolean isComplete = answersOfVoters(now).size() == now.getVotersCount();
         if (rightIn(now) != null) {
+            if (now.getRechecksAlarm()) {
+                clearAlarm();
+            }
             now.getHashesList().forEach(hash -> differing.remove(hash.getMember()));
             wrong.forEach(hash -> differing.add(hash.getMember()));
-        } else if (answersOfVoters(now).size() == now.getVotersCount() && isDisputed(now)) {
+        } else if (isComplete && isDisputed(now)) {
             raiseAlarm();
         }
         wrong.stream().filter(hash -> !known.contains(hash)).forEach(found::add);
         store.comparisons()
-                .set(now.toBuilder().clearDiffering().addAllDiffering(differing).build());
+                .set(now.toBuilder()
+                        .clearDiffering()
+                        .addAllDiffering(differing)
+                        .setRechecksAlarm(now.getRechecksAlarm() && !isComplete && rightIn(now) == null)
+                        .build());
     }
 
     /** Nobody can tell who is right: nothing is changed any more until somebody has looked. */
     private void raiseAlarm() {
         List<AlarmMember> alarms = new ArrayList<>(store.alarms().raised().alarms());
-        AlarmMember corrupt =
-                AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).build();
-        if (!alarms.contains(corrupt)) {
-            alarms.add(corrupt);
+        if (!alarms.contains(NO_MAJORITY)) {
+            alarms.add(NO_MAJORITY);
             store.alarms().set(alarms);
         }
+    }
+
+    private void clearAlarm() {
+        List<AlarmMember> alarms = new ArrayList<>(store.alarms().raised().alarms());
+        alarms.remove(NO_MAJORITY);
+        store.alarms().set(alarms);
     }
 
     /** Whoever cannot read its store does not dispute what the others have. */

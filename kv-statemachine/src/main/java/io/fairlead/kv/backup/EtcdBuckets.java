@@ -9,6 +9,7 @@ import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.table.AuthReader;
+import io.fairlead.kv.table.FeatureLevelTable;
 import io.fairlead.kv.table.RaisedAlarms;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,6 +20,9 @@ public final class EtcdBuckets {
     public static final int LEASE_OWNER_FIELD = 1000;
     /** The version of etcd that introduced what is in here. */
     public static final String STORAGE_VERSION = "3.6.0";
+
+    /** The key in the bucket {@code meta} that holds the feature level. etcd ignores it. */
+    public static final String FEATURE_LEVEL = "fairleadFeatureLevel";
 
     private static final byte[] NOTHING = {};
 
@@ -50,7 +54,7 @@ public final class EtcdBuckets {
                 new LeaseBucket(view),
                 members(members),
                 new SmallBucket("members_removed"),
-                meta(view.state(), members));
+                meta(view, members));
     }
 
     private static Bucket alarms(RaisedAlarms raised) {
@@ -75,10 +79,14 @@ public final class EtcdBuckets {
         return bucket;
     }
 
-    private static Bucket meta(StoreState state, List<Member> members) {
+    private static Bucket meta(View view, List<Member> members) {
+        StoreState state = view.state();
         SmallBucket bucket = new SmallBucket("meta")
                 .add("confState", MemberJson.confState(members).getBytes(US_ASCII))
                 .add("consistent_index", number(state.appliedIndex()))
+                .add(
+                        FEATURE_LEVEL,
+                        number(view.table(FeatureLevelTable.Level.class).number()))
                 .add("storageVersion", STORAGE_VERSION.getBytes(US_ASCII))
                 .add("term", number(state.appliedTerm()));
         if (state.compactedRevision() >= 0) {

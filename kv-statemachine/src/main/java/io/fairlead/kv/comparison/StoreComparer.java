@@ -9,6 +9,7 @@ import io.fairlead.kv.proto.CompareStoresRequest;
 import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.RaftStatus.Role;
 import io.fairlead.raft.spi.Clock;
 import io.fairlead.raft.spi.Worker;
@@ -42,6 +43,7 @@ public final class StoreComparer implements AutoCloseable {
     private volatile long comparedNanos;
     private volatile long comparedCompaction;
     private volatile long comparedIndex;
+    private long recheckedTerm;
     /** What was said of this store: what is found about another one is about a former life. */
     private volatile @Nullable StoreHashRequest answered;
 
@@ -68,7 +70,8 @@ public final class StoreComparer implements AutoCloseable {
         store.onComparison(new Listener());
         worker.schedule(times.pause().toNanos(), this::look);
         worker.schedule(PAUSE_NANOS, this::lookForDamage);
-        if (times.isAtStart()) {
+        worker.schedule(PAUSE_NANOS, this::repairTokenKey);
+        if (times.isAtStart() || store.awaitsAlarmRecheck()) {
             worker.execute(this::compareSoon);
         }
     }
@@ -103,6 +106,22 @@ public final class StoreComparer implements AutoCloseable {
         }
         compareSoon();
         worker.schedule(ComparisonTimes.WHILE_DIFFERING.toNanos(), this::lookForDamage);
+    }
+
+    /** Makes the members' {@linkplain TokenKeys token keys} equal, and then rechecks an alarm that they may have caused. */
+    private void repairTokenKey() {
+        if (group.isStopped()) {
+            return;
+        }
+        RaftStatus status = group.status();
+        if (status.role() == Role.LEADER && TokenKeys.isPending(store)) {
+            var unused = group.propose(
+                    KvCommand.encode(KvCommand.Kind.SET_TOKEN_KEY, KvCommand.Origin.NONE, TokenKeys.request(store)));
+        } else if (status.role() == Role.LEADER && status.term() != recheckedTerm && store.awaitsAlarmRecheck()) {
+            recheckedTerm = status.term(); // A further request would cancel the hashing.
+            compareSoon();
+        }
+        worker.schedule(PAUSE_NANOS, this::repairTokenKey);
     }
 
     /** As soon as there is a leader who takes it. */

@@ -6,6 +6,7 @@ import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.comparison.TokenKeys;
 import io.fairlead.kv.proto.AuthDisableRequest;
 import io.fairlead.kv.proto.AuthDisableResponse;
 import io.fairlead.kv.proto.AuthEnableRequest;
@@ -56,7 +57,6 @@ import io.fairlead.server.rpc.Reply;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -67,7 +67,6 @@ import java.util.function.Function;
  */
 final class AuthService {
     private static final String SERVICE = "etcdserverpb.Auth/";
-    private static final int TOKEN_KEY_BYTES = 32;
 
     private static final RpcError LONG_PASSWORD =
             new RpcError(Code.UNKNOWN, "bcrypt: password length exceeds 72 bytes");
@@ -82,7 +81,6 @@ final class AuthService {
     private final Replica replica;
     private final EtcdResponder responder;
     private final Authenticator authenticator;
-    private final SecureRandom random = new SecureRandom();
 
     /** Creates the service for {@code replica}. */
     AuthService(Replica replica, EtcdResponder responder, Authenticator authenticator) {
@@ -109,7 +107,7 @@ final class AuthService {
                 AuthEnableRequest.getDefaultInstance(),
                 AuthEnableResponse.getDefaultInstance(),
                 request -> ChangeAuthRequest.newBuilder()
-                        .setEnable(EnableAuth.newBuilder().setTokenKey(newTokenKey())));
+                        .setEnable(EnableAuth.newBuilder().setTokenKey(TokenKeys.generate())));
         addChangeMethod(
                 rpcs,
                 "AuthDisable",
@@ -224,12 +222,6 @@ final class AuthService {
 
     private void propose(Caller caller, ChangeAuthRequest.Builder change, Reply reply) {
         responder.sendResult(replica.write(caller, KvCommand.Kind.AUTH, change.build()), reply);
-    }
-
-    private ByteString newTokenKey() {
-        byte[] key = new byte[TOKEN_KEY_BYTES];
-        random.nextBytes(key);
-        return ByteString.copyFrom(key);
     }
 
     // -------------------------------------------------------------------------------------------------------- reads
