@@ -8,7 +8,7 @@ image:
 # The number of members. Use an odd number. To change it later, first add or remove the member with etcdctl. The steps
 # are in the Fairlead manual (docs/deployment/kubernetes.md in the source repository).
 replicas: 3
-# Use new to bootstrap a cluster, and existing when members join a running cluster.
+# A member with an empty volume joins a running cluster with either value. With existing, it never bootstraps one.
 clusterState: new
 
 # Other server options, as environment variables, for example ETCD_QUOTA_BACKEND_BYTES: "8589934592".

@@ -82,7 +82,9 @@ public final class Server implements AutoCloseable {
         if (options.rules().forceNewCluster()) {
             ForcedRecovery.requireSoleVoter(options.dataDirectory());
         }
-        return open(options, network);
+        Server server = open(options, network);
+        var unused = server.consensus.otherIdsFound().thenRun(() -> LOG.error(RestartRequiredException.MESSAGE));
+        return server;
     }
 
     /** Starts a member without regard to {@code --force-new-cluster}. */
@@ -124,8 +126,17 @@ public final class Server implements AutoCloseable {
         return caughtUp;
     }
 
-    /** Calls {@code action} when this member fails. After a {@link StoreDiffersException}, a restart recovers it. */
+    /** Whether this member has started without data, and has found a cluster to get it from. */
+    boolean isJoining() {
+        return consensus.isJoining();
+    }
+
+    /**
+     * Calls {@code action} when this member fails. A restart recovers it after a {@link StoreDiffersException} or a
+     * {@link RestartRequiredException}.
+     */
     public void onFailure(Consumer<Throwable> action) {
+        var unusedRestart = consensus.otherIdsFound().thenRun(() -> action.accept(new RestartRequiredException()));
         var ignored = storeServices.storeMismatch().thenAccept(action);
         var unused = consensus.group().stopped().whenComplete((none, failure) -> {
             if (failure != null) {

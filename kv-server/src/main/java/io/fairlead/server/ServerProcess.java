@@ -1,7 +1,6 @@
 package io.fairlead.server;
 
 import io.fairlead.raft.GroupStoppedException;
-import io.fairlead.server.bootstrap.DataDirectory;
 import io.fairlead.server.bootstrap.ForcedRecovery;
 import io.fairlead.server.bootstrap.StoreResync;
 import io.fairlead.server.settings.Program;
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ties a server to the process: exits when the server stops, and stops the server on a shutdown signal. Restarts the
- * server once if its store has to be resynchronized from peers.
+ * server once if its store has to be resynchronized from peers, and whenever it needs other IDs to join its cluster.
  *
  * <p><b>Threads:</b> any; one at a time starts or stops.
  */
@@ -26,7 +25,7 @@ final class ServerProcess {
     private final Program program;
     private final ServerConfig config;
     private @Nullable Server server; // none before the first start
-    private CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private boolean hasResynced;
 
     ServerProcess(Program program, ServerConfig config) {
@@ -84,20 +83,21 @@ final class ServerProcess {
     }
 
     private void open() {
-        boolean isJoining = config.joining() && !DataDirectory.isUsed(config.dataDirectory());
+
         Server started = Server.open(config, UnaryOperator.identity());
         server = started;
         started.onFailure(this::onFailure);
-        CompletableFuture<?> serving =
-                program == Program.ETCD || isJoining ? started.caughtUp() : CompletableFuture.completedFuture("");
-        ready = serving.thenRun(started::logReady);
+        CompletableFuture<?> serving = program == Program.ETCD || started.isJoining()
+                ? started.caughtUp()
+                : CompletableFuture.completedFuture("");
+        var unused = serving.thenRun(started::logReady).thenAccept(ready::complete);
     }
 
     /**
      * Completes when readiness has been logged. Under etcd's name this waits until the member has caught up, as etcd
      * does and its scripts expect. Under its own name only a joining member waits; others are ready when they respond.
      */
-    synchronized CompletableFuture<Void> ready() {
+    CompletableFuture<Void> ready() {
         return ready;
     }
 
@@ -105,6 +105,9 @@ final class ServerProcess {
         if (isRemoval(failure)) {
             logRemoved();
             new Thread(() -> System.exit(0), "removed").start(); // Calls in flight complete first.
+        } else if (failure instanceof RestartRequiredException) {
+            LOG.info("found the running cluster; restarting to join it");
+            new Thread(this::restart, "rejoin").start();
         } else if (failure instanceof StoreDiffersException) {
             new Thread(this::resync, "resync").start();
         } else if (StoreResync.isNeededAfter(failure)) {
@@ -136,6 +139,10 @@ final class ServerProcess {
         }
         hasResynced = true;
         LOG.error("restarting with an empty store to resynchronize from peers");
+        restart();
+    }
+
+    private synchronized void restart() {
         Objects.requireNonNull(server).close();
         try {
             open();

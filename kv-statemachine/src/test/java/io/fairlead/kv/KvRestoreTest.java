@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.apply.StoreWriter;
+import io.fairlead.kv.backup.EtcdBuckets;
+import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.proto.AuthRoleAddRequest;
 import io.fairlead.kv.proto.ChangeAuthRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
@@ -17,10 +19,14 @@ import io.fairlead.kv.rocks.KvDatabase;
 import io.fairlead.raft.spi.Command;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -186,6 +192,46 @@ class KvRestoreTest {
                         event -> revisions.add(event.getKv().getModRevision()));
         assertThat(result.isError()).isEqualTo(revisions.isEmpty());
         return revisions;
+    }
+
+    @Test
+    void restored_store_has_the_supported_level_its_usage_and_no_token_key() throws IOException {
+        try (TestStore store = new TestStore(directory.resolve("kv"))) {
+            store.put("@sys/registry/instances/a", "{}");
+            ChangeAuthRequest.Builder change = ChangeAuthRequest.newBuilder();
+            change.getAddUserBuilder().setName("root");
+            store.apply(KvCommand.Kind.AUTH, change.build());
+            change.getGrantRoleBuilder().setUser("root").setRole("root");
+            store.apply(KvCommand.Kind.AUTH, change.build());
+            change.getEnableBuilder().setTokenKey(TestStore.bytes("old"));
+            store.apply(KvCommand.Kind.AUTH, change.build());
+            save(store);
+        }
+
+        KvRestore.restore(file, KvRestore.Terms.EXACT, restored);
+
+        try (TestStore copy = new TestStore(restored)) {
+            assertThat(copy.store().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
+            assertThat(copy.store().accounts().isEnabled()).isTrue();
+            assertThat(copy.store().accounts().state().getTokenKey()).isEmpty();
+            DefaultLimit instances = Objects.requireNonNull(DefaultLimit.covering(
+                    TestStore.bytes("@sys/registry/instances/a").toByteArray()));
+            assertThat(copy.store().limits().usage(instances).keys()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void backup_of_a_higher_feature_level_is_rejected() throws IOException {
+        try (TestStore store = new TestStore(directory.resolve("kv"))) {
+            save(store);
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        int key = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(EtcdBuckets.FEATURE_LEVEL);
+        ByteBuffer.wrap(bytes).putLong(key + EtcdBuckets.FEATURE_LEVEL.length(), 99);
+        Files.write(file, Arrays.copyOf(bytes, bytes.length - 32)); // without the checksum
+
+        assertThatThrownBy(() -> KvRestore.restore(file, new KvRestore.Terms(0, 0, false), restored))
+                .hasMessageContaining("has feature level 99");
     }
 
     @Test

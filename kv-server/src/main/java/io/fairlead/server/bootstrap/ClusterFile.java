@@ -65,6 +65,11 @@ public final class ClusterFile {
         return oneLine(name).equals(names.get(member));
     }
 
+    /** Returns whether the name of another member than {@code self} is stored. */
+    synchronized boolean hasPeerNames(long self) {
+        return names.keySet().stream().anyMatch(member -> member != self);
+    }
+
     public synchronized void forEachName(BiConsumer<Long, String> action) {
         names.forEach(action);
     }

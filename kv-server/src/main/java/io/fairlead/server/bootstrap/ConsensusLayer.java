@@ -49,6 +49,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param config the configuration, with the ids from the data directory or from the cluster that was joined
  * @param onMemberName receives the names that members publish
+ * @param isJoining whether the member had no data and has found its cluster
+ * @param otherIdsFound completes if a member without data finds its cluster later, and must restart to join it
  */
 public record ConsensusLayer(
         ServerConfig config,
@@ -60,7 +62,9 @@ public record ConsensusLayer(
         PeerHttpHandler peerHandler,
         LatencyTracker latencies,
         Supplier<Map<Long, PeerStats>> peerStats,
-        BiConsumer<Long, String> onMemberName) {
+        BiConsumer<Long, String> onMemberName,
+        boolean isJoining,
+        CompletableFuture<Boolean> otherIdsFound) {
     private static final Logger LOG = LoggerFactory.getLogger(ConsensusLayer.class);
 
     /** Each API checks its own limit first. None can be set above 16 MiB, and the rest is for the command's envelope. */
@@ -79,7 +83,8 @@ public record ConsensusLayer(
             PrometheusRegistry registry,
             StartupResources startup)
             throws IOException {
-        MemberIdentity identity = MemberIdentity.resolve(DataDirectory.withStoredIds(options), tls.peers());
+        ClusterSearch search = new ClusterSearch(options, tls.peers());
+        MemberIdentity identity = MemberIdentity.resolve(options, search, tls.peers());
         ServerConfig config = identity.config();
         RaftConfig raft = raftConfig(config);
         registerLogNames(config);
@@ -93,6 +98,10 @@ public record ConsensusLayer(
         startup.track(node);
         ClusterFile cluster = ClusterFile.read(config.dataDirectory());
         cluster.saveTokenIfAbsent(config.clusterToken());
+        if (identity.isFromCluster()) {
+            // A restart during the resynchronization recognizes the directory by this name.
+            cluster.saveName(config.self().id(), config.name());
+        }
         Membership membership = membership(config);
         KvStateMachine machine = KvStateMachine.open(
                 config.dataDirectory().resolve("kv"),
@@ -118,6 +127,10 @@ public record ConsensusLayer(
         peerHandler.add(
                 PeerHttpHandler.MEMBER_ID,
                 query -> CompletableFuture.completedFuture(Long.toUnsignedString(group.memberId())));
+        peerHandler.add(
+                PeerHttpHandler.HAS_TOKEN,
+                query -> CompletableFuture.completedFuture(Boolean.toString(
+                        ClusterSearch.acceptsToken(config, cluster, query.getOrDefault("token", "")))));
         MemberMetrics.register(registry, group, transport::peerStats);
         group.addListener(new LeaderLossLogger(group, members, config.electionTimeout()));
         group.addListener(
@@ -125,6 +138,14 @@ public record ConsensusLayer(
         identity.peers().forEach(node::addPeer);
         cluster.forEachName(onMemberName);
         node.start();
+        CompletableFuture<Boolean> otherIdsFound = new CompletableFuture<>();
+        if (group.status().lastIndex() == 0
+                && !cluster.hasPeerNames(config.self().id())
+                && !search.peerUrls().isEmpty()) {
+            Worker worker = node.workers().start("cluster-search");
+            startup.addBackgroundTask(worker::close);
+            search.repeat(config, group, worker, () -> otherIdsFound.complete(true));
+        }
 
         return new ConsensusLayer(
                 config,
@@ -136,7 +157,9 @@ public record ConsensusLayer(
                 peerHandler,
                 latencies,
                 transport::peerStats,
-                onMemberName.andThen((id, name) -> persistName(cluster, id, name)));
+                onMemberName.andThen((id, name) -> persistName(cluster, id, name)),
+                identity.isFromCluster(),
+                otherIdsFound);
     }
 
     public KvStore store() {

@@ -36,8 +36,7 @@ public final class StoreResync {
      */
     public static boolean prepare(ServerConfig options) throws IOException, InterruptedException {
         Optional<TlsPort> tls = TlsContexts.open(options).peers();
-        ServerConfig config = MemberIdentity.resolve(DataDirectory.withStoredIds(options), tls)
-                .config();
+        ServerConfig config = DataDirectory.withStoredIds(options);
         Stream<String> recorded = DataDirectory.storedMembers(config.dataDirectory()).members().stream()
                 .filter(member -> member.id() != config.self().id())
                 .flatMap(member -> HostPort.urlsOf(member.address(), tls.isPresent()).stream());

@@ -48,7 +48,7 @@ public record JoinInfo(long clusterId, Map<Long, List<String>> peerUrls) {
         }
     }
 
-    private static JoinInfo fetchFrom(String url, Optional<TlsPort> tls) throws IOException {
+    static JoinInfo fetchFrom(String url, Optional<TlsPort> tls) throws IOException {
         PeerResponse response = PeerResponse.fetch(List.of(url), "/members", tls);
         Map<Long, List<String>> members = new LinkedHashMap<>();
         JsonNode list = Json.MAPPER.readTree(response.body());

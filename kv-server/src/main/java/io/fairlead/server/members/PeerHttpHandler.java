@@ -51,6 +51,9 @@ public final class PeerHttpHandler implements Consumer<ChannelPipeline> {
     /** The endpoint that reports the ID of the member that responds. */
     public static final String MEMBER_ID = "/fairlead/id";
 
+    /** The endpoint that reports whether the parameter {@code token} can be this cluster's {@code --initial-cluster-token}. */
+    public static final String HAS_TOKEN = "/fairlead/has-token";
+
     static final String CLUSTER_HEADER = "X-Etcd-Cluster-ID";
 
     /** In the request of a joining member: the feature level that it supports. */

@@ -25,6 +25,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -134,6 +135,9 @@ record PeerResponse(long clusterId, String body) {
             String cluster = message.headers().get(PeerHttpHandler.CLUSTER_HEADER);
             if (cluster == null) {
                 throw new IOException("the response is not from the peer port of a cluster member: check the peer URL");
+            }
+            if (message.status().equals(HttpResponseStatus.NOT_FOUND)) {
+                throw new FileNotFoundException("the member does not have this endpoint");
             }
             if (!message.status().equals(HttpResponseStatus.OK)
                     || message.decoderResult().isFailure()) {

@@ -77,7 +77,8 @@ public enum Setting implements Option {
             OptionGroup.BOOTSTRAP,
             TEXT,
             "new",
-            "Use new to bootstrap a new cluster, or existing to join a running cluster after 'member add'."),
+            "With new, a member without data joins the running cluster that lists it, or else bootstraps one. With"
+                    + " existing, it only joins."),
     INITIAL_CLUSTER_TOKEN(
             OptionGroup.BOOTSTRAP,
             TEXT,
