@@ -59,7 +59,7 @@ final class QuerySemicolons {
             }
             isInText = !known.contains(name) || FREE_TEXT.contains(name);
         }
-        return result.toString();
+        return result.substring(0, result.length() - (!isInText && query.endsWith(";") ? 1 : 0));
     }
 
     private static Set<String> parametersOf(String path) {

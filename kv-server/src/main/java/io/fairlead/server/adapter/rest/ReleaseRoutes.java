@@ -63,9 +63,9 @@ public final class ReleaseRoutes {
         UnknownInput.checkFields(request, body, List.of("why", "instances", "documents"));
         String reason = body.path("why").asText("released");
         ConfigLimits.COMMENT.check(reason.length());
-        List<ObjectNode> documents = RegistryJson.objectList(body, "documents");
+        List<ObjectNode> documents = changes(body, "documents");
         documents.forEach(one -> UnknownInput.checkFields(request, one, DOCUMENT_FIELDS));
-        List<ObjectNode> instanceNodes = RegistryJson.objectList(body, "instances");
+        List<ObjectNode> instanceNodes = changes(body, "instances");
         ConfigLimits.RELEASE_CHANGES.check((long) instanceNodes.size() + documents.size());
         if (instanceNodes.isEmpty() && documents.isEmpty()) {
             throw new WebException(400, "the release is empty: add 'instances', 'documents' or both");
@@ -94,6 +94,14 @@ public final class ReleaseRoutes {
                     }
                     throw new CompletionException(Failures.unwrap(failure));
                 });
+    }
+
+    /** Lua and PHP encode some lists as objects, so the values of an object count as a list. */
+    private static List<ObjectNode> changes(ObjectNode body, String name) {
+        if (body.get(name) instanceof ObjectNode keyed) {
+            body.putArray(name).addAll(keyed.valueStream().toList());
+        }
+        return RegistryJson.objectList(body, name);
     }
 
     private static WebResponse toResponse(ReleaseService.Result result) {

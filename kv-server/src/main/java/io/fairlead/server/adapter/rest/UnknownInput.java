@@ -7,6 +7,7 @@ import io.fairlead.server.common.Spelling;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
  * a warning.
  */
 final class UnknownInput {
+    private static final List<String> NAMESPACE = List.of("namespace", "ns", "tenant");
+
     /** What decides the result of any change, in the words of this API and of those that its users come from. */
     private static final List<String> DECISIVE = Stream.of(
                     "namespace ns group tenant", // which document changes
@@ -36,10 +39,16 @@ final class UnknownInput {
             String name = field.getKey();
             String lowerCase = name.toLowerCase(Locale.ROOT);
             if (!known.contains(lowerCase)) {
-                refuseOrWarn(request, "unknown parameter", name, known);
+                refuseOrWarn(
+                        request,
+                        "unknown parameter",
+                        name,
+                        known,
+                        () -> isDefault(name, field.getValue())
+                                || (known.contains("namespace") && repeatsNamespace(request, field)));
             } else if (!EnvironmentRoutes.LISTS.contains(lowerCase)
                     && !field.getValue().equals(request.query().get(name))) {
-                refuseOrWarn(request, "second value of the parameter", name, known);
+                refuseOrWarn(request, "second value of the parameter", name, known, () -> false);
             }
         }
     }
@@ -47,19 +56,37 @@ final class UnknownInput {
     static void checkFields(WebRequest request, ObjectNode json, List<String> known) {
         json.fieldNames().forEachRemaining(name -> {
             if (!known.contains(name)) {
-                refuseOrWarn(request, "unknown field", name, known);
+                refuseOrWarn(
+                        request,
+                        "unknown field",
+                        name,
+                        known,
+                        () -> json.path(name).isNull()
+                                || isDefault(name, json.path(name).asText()));
             }
         });
     }
 
-    private static void refuseOrWarn(WebRequest request, String kind, String name, List<String> known) {
+    private static boolean repeatsNamespace(WebRequest request, Map.Entry<String, String> field) {
+        return field.getValue().equals(request.query().get("namespace"))
+                && NAMESPACE.stream().anyMatch(alias -> Spelling.resembles(field.getKey(), alias));
+    }
+
+    /** Whether a switch asks for what happens anyway, as {@code dryRun=false} and {@code apply=true} do. */
+    private static boolean isDefault(String name, String value) {
+        return value.equalsIgnoreCase(String.valueOf(Spelling.resembles(name, "apply")));
+    }
+
+    private static void refuseOrWarn(
+            WebRequest request, String kind, String name, List<String> known, BooleanSupplier isRedundant) {
         String excerpt = RegistryJson.excerpt(name);
         String problem = kind + " '" + excerpt + "'";
         // The last word says what a name such as targetNamespace or rollout_percent is.
         String lastWord = excerpt.replaceFirst("^.*(?:[-_.;]|[a-z](?=[A-Z]))", "");
-        if (DECISIVE.stream().anyMatch(lastWord::equalsIgnoreCase)
+        boolean isDecisive = DECISIVE.stream().anyMatch(lastWord::equalsIgnoreCase)
                 || Stream.concat(DECISIVE.stream(), CONTENT.stream().filter(known::contains))
-                        .anyMatch(decisive -> Spelling.resembles(excerpt, decisive))) {
+                        .anyMatch(decisive -> Spelling.resembles(excerpt, decisive));
+        if (isDecisive && !isRedundant.getAsBoolean()) {
             throw new WebException(
                     400, problem + ": ignoring it could change the result; use only " + String.join(", ", known));
         }

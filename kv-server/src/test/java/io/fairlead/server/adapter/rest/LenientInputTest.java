@@ -7,6 +7,7 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -52,8 +53,21 @@ class LenientInputTest {
     }
 
     @Test
+    void a_value_that_asks_for_what_happens_anyway_gets_a_warning() {
+        assertThat(warningOf(http.send("PUT", DOCUMENTS + "f.txt?dryRun=false&apply=true&namespace=a&tenant=a", "f")))
+                .contains("'dryRun'", "'apply'", "'tenant'");
+        for (String query : List.of("dryRun", "apply=false", "namespace=a&tenant=b", "namespace=a&label=a")) {
+            assertThat(http.send("PUT", DOCUMENTS + "f.txt?" + query, "g").status())
+                    .as(query)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
     void the_fields_of_a_release_follow_the_same_rule() {
-        String release = "{'ticket':1,'documents':[{'name':'r.txt','content':'a','owner':'b'}]}".replace('\'', '"');
+        String release =
+                "{'ticket':1,'dryRun':false,'instances':{},'documents':[{'name':'r.txt','content':'a','owner':'b'}]}"
+                        .replace('\'', '"');
         String path = "/registry/v1/releases";
 
         assertThat(warningOf(http.send("POST", path, release))).contains("'ticket'", "'owner'");
@@ -79,7 +93,8 @@ class LenientInputTest {
     void the_case_of_a_parameter_does_not_matter() {
         assertThat(warningOf(http.send("PUT", DOCUMENTS + "c.txt?Namespace=upper", "c")))
                 .isEmpty();
-        assertThat(http.send("GET", DOCUMENTS + "c.txt?namespace=upper").body()).isEqualTo("c");
+        assertThat(http.send("GET", DOCUMENTS + "c.txt?namespace=upper;").body())
+                .isEqualTo("c");
     }
 
     @Test
