@@ -5,6 +5,7 @@ import io.fairlead.kv.backup.Bucket;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltWriter;
 import io.fairlead.kv.bolt.Layout;
+import io.fairlead.kv.mvcc.HeldView;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.proto.Member;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store is read twice. The first pass computes the size and layout of the file, which its header contains. The
  * second pass produces the contents. A backup of any size therefore needs no temporary disk space and leaves no files
- * after a failure. The store retains old versions until the backup is closed.
+ * after a failure. The store retains old versions until the backup is closed. If it
+ * {@linkplain KvStore#abortSlowReads needs their space} before that, the next step throws {@link IllegalStateException}.
  *
  * <p><b>Threads:</b> one at a time; calls may block on disk I/O. Any thread may call {@link #close}. {@link #measure}
  * and {@link #next} each do a small part of the work, so that other tasks can run in between.
@@ -39,7 +40,7 @@ public final class KvBackup implements AutoCloseable {
     private final View view;
     private final List<Member> members;
     private final Blobs blobs;
-    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final HeldView held;
     private @Nullable Walk walk;
     private @Nullable Layout layout;
 
@@ -54,6 +55,8 @@ public final class KvBackup implements AutoCloseable {
         this.view = view;
         this.members = members;
         blobs = new Blobs(blobBytes);
+        held = new HeldView(view);
+        held.allowAbort();
     }
 
     /** One pass over all buckets. */
@@ -90,7 +93,7 @@ public final class KvBackup implements AutoCloseable {
      * @return false if the size is now known or the backup is closed
      */
     public boolean measure() {
-        if (layout != null || !hold()) {
+        if (layout != null || !held.tryRetain()) {
             return false;
         }
         try {
@@ -124,7 +127,7 @@ public final class KvBackup implements AutoCloseable {
             throw new IllegalStateException("the size of the backup is not known yet; call measureAll() first");
         }
         try {
-            while (walk != null && !blobs.hasAny() && hold()) {
+            while (walk != null && !blobs.hasAny() && held.tryRetain()) {
                 try {
                     if (walk.step() != null) {
                         walk = null;
@@ -134,7 +137,7 @@ public final class KvBackup implements AutoCloseable {
                     view.release();
                 }
             }
-            return isClosed.get() ? List.of() : blobs.take();
+            return held.isClosed() ? List.of() : blobs.take();
         } catch (IOException e) {
             throw new UncheckedIOException(e); // memory alone is written to
         }
@@ -190,15 +193,9 @@ public final class KvBackup implements AutoCloseable {
         }
     }
 
-    private boolean hold() {
-        return !isClosed.get() && view.tryRetain();
-    }
-
     /** Releases the view of the store. */
     @Override
     public void close() {
-        if (!isClosed.getAndSet(true)) {
-            view.release();
-        }
+        held.close();
     }
 }

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A streamed result, for responses that may not fit in memory. It is like {@link KvResult}, but returns the body in
  * parts, each of which consists of complete protobuf fields. All parts show the store as of the time of the request, so
- * the store retains old versions until this object is closed.
+ * the store retains old versions until this object is closed. If it {@linkplain KvStore#abortSlowReads needs their
+ * space} before that, {@link #next} throws {@link IllegalStateException}.
  *
  * <p><b>Threads:</b> one at a time; calls may block on disk I/O. Any thread may call {@link #close}.
  */

@@ -8,6 +8,7 @@ import io.fairlead.kv.proto.PublishMemberRequest;
 import io.fairlead.kv.rocks.Directories;
 import io.fairlead.kv.rocks.FileStream;
 import io.fairlead.kv.rocks.KvDatabase;
+import io.fairlead.kv.rocks.SnapshotManifest;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.rocks.TableFiles;
 import io.fairlead.kv.table.RaisedAlarms;
@@ -258,9 +259,23 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
     @Override
     public Snapshot snapshot() {
+        return snapshotAt(SnapshotManifest.UNKNOWN);
+    }
+
+    @Override
+    public Snapshot snapshotAt(long lastIncludedIndex) {
+        long applied = writer.appliedIndex();
+        db.flush(true);
+        long flushed = durableIndex();
+        if (flushed != applied) {
+            // Every receiver would reject it, and it would be offered again. After this failure, Raft takes another.
+            return out -> {
+                throw new IOException("the store has applied index " + applied + ", but flushed only " + flushed);
+            };
+        }
         Path checkpoint = directories.newCheckpoint();
         db.checkpoint(checkpoint);
-        return new CheckpointSnapshot(checkpoint, db::noteDamage);
+        return new CheckpointSnapshot(checkpoint, new SnapshotManifest(lastIncludedIndex, applied), db::noteDamage);
     }
 
     @Override
@@ -279,10 +294,13 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         KvDatabase restored = KvDatabase.open(next, options);
         StoreWriter restoredWriter = writerOf(restored, options);
         StoreState state = restoredWriter.committed().state();
-        if (state.appliedIndex() > lastIncludedIndex) {
+        try {
+            SnapshotManifest.check(next, state.appliedIndex(), lastIncludedIndex);
+        } catch (IOException e) {
+            restoredWriter.committed().release();
+            restored.markObsolete();
             restored.release();
-            throw new IOException("the snapshot should end at log index " + lastIncludedIndex + ", but contains index "
-                    + state.appliedIndex());
+            throw e;
         }
         restoredWriter.applied(lastIncludedIndex, state.appliedTerm());
         restoredWriter.committed().release();
@@ -348,9 +366,11 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     /** A RocksDB checkpoint: a directory of links to the store's files. */
     private static final class CheckpointSnapshot implements Snapshot {
         private final Path directory;
+        private final SnapshotManifest manifest;
         private final Runnable onDamage;
 
-        CheckpointSnapshot(Path directory, Runnable onDamage) {
+        CheckpointSnapshot(Path directory, SnapshotManifest manifest, Runnable onDamage) {
+            this.manifest = manifest;
             this.directory = directory;
             this.onDamage = onDamage;
         }
@@ -366,6 +386,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
                 }
                 throw new IOException("cannot send a snapshot of the store: " + e.getMessage(), e);
             }
+            manifest.writeTo(directory);
             FileStream.write(directory, out);
         }
 

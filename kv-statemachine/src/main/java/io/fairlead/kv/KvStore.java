@@ -2,6 +2,7 @@ package io.fairlead.kv;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.apply.ComparisonExecutor;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.limit.Limits;
@@ -32,6 +33,7 @@ import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.StoreComparison;
 import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.rocks.SnapshotManifest;
 import io.fairlead.kv.table.LeaseReader;
 import io.fairlead.kv.table.NamedMembers;
 import io.fairlead.kv.table.RaisedAlarms;
@@ -436,6 +438,22 @@ public final class KvStore {
         return views.isOpen() && readView(view -> view.database().isDamaged());
     }
 
+    /**
+     * Returns whether the store was installed from a snapshot that could not be checked against its log index, and no
+     * comparison with the other members has confirmed it since.
+     */
+    public boolean isUnverified() {
+        return views.isOpen()
+                && readView(
+                        view -> SnapshotManifest.isUnverified(view.database().directory()));
+    }
+
+    /** Ends the {@linkplain #isUnverified unverified} state if a majority of the voters has reported this store's hash. */
+    public void verify(StoreHashRequest own) {
+        var unused = readView(view -> ComparisonExecutor.confirms(view.table(StoreComparison.class), own)
+                && SnapshotManifest.markVerified(view.database().directory(), own.getIndex()));
+    }
+
     void freeze(long index) {
         comparisonListener.asked(new FrozenStore(views.acquire(), index));
     }
@@ -585,6 +603,11 @@ public final class KvStore {
      */
     public CompletableFuture<Void> compacted(long revision) {
         return compactor.get().compacted(revision);
+    }
+
+    /** Aborts the backups and streamed ranges that prevent the space of compacted versions from being freed. */
+    public void abortSlowReads() {
+        compactor.get().abortSlowReads();
     }
 
     /** Reclaims the disk space of deleted data in the background (defragmentation), if the gain is worth the work. */

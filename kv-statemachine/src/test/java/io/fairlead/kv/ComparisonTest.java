@@ -16,6 +16,7 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.rocks.Directories;
 import io.fairlead.raft.RaftStatus;
 import io.fairlead.raft.spi.Command;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whose store is right, on three members in virtual time. */
 class ComparisonTest {
@@ -259,5 +262,23 @@ class ComparisonTest {
         cluster.get(cluster.member(2).propose(KvCommand.encode(KvCommand.Kind.ALARM, KvCommand.Origin.NONE, disarm)));
 
         assertThat(differing(1)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void snapshot_of_an_earlier_release_is_compared_at_once(boolean lacksWrite) throws IOException {
+        byte[] snapshot = SnapshotIndexTest.packAsEarlierRelease(
+                SnapshotIndexTest.unpack(cluster.member(1).machine.snapshot(), directory));
+        if (lacksWrite) {
+            put("b", "1");
+        } else {
+            cluster.elect(2);
+        }
+        cluster.member(3).machine.restore(new ByteArrayInputStream(snapshot), cluster.log.size());
+
+        cluster.pass(Duration.ofSeconds(3));
+
+        assertThat(told).isEqualTo(lacksWrite ? List.of(3L) : List.of());
+        assertThat(cluster.member(3).machine.store().isUnverified()).isEqualTo(lacksWrite);
     }
 }

@@ -89,6 +89,8 @@ public final class DataDirectory {
             return;
         }
         Path store = path.resolve("kv");
+        // A snapshot may be the source of the corruption or a copy of it, and Raft would install it again.
+        delete(path.resolve("raft").resolve(Long.toString(KV_GROUP)).resolve("snapshot"));
         Path former = path.resolve("kv.distrusted");
         delete(former);
         if (Files.exists(store) && Files.getFileStore(path).getUsableSpace() > 2 * sizeOf(store)) {

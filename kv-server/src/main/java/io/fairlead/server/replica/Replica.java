@@ -589,6 +589,12 @@ public final class Replica implements AutoCloseable {
         return isWhole;
     }
 
+    /** Catches up if there is a quorum, then completes with the reason why a backup would be incomplete or corrupt, if any. */
+    @Internal
+    public CompletionStage<Optional<String>> backupRefusal() {
+        return new BackupCheck(group, store, this::isWhole, () -> isFenced).refusal();
+    }
+
     /** Sets the last log index that an earlier run of this member may have served. To be called before clients are served. */
     public void setServedIndex(long index) {
         servedIndex = index;

@@ -123,6 +123,12 @@ public final class ComparisonExecutor {
                 .toList();
     }
 
+    /** Whether most voters have reported the same hash in the same comparison. */
+    public static boolean confirms(StoreComparison comparison, StoreHashRequest hash) {
+        Long right = rightIn(comparison);
+        return right != null && right == hash.getHash() && comparison.getIndex() == hash.getIndex();
+    }
+
     /** What most voters have; null if that is not known, or there is no such thing. */
     private static @Nullable Long rightIn(StoreComparison comparison) {
         List<StoreHashRequest> hashes = hashesOfVoters(comparison);

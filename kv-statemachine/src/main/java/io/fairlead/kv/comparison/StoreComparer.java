@@ -32,6 +32,9 @@ public final class StoreComparer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreComparer.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** A new comparison cancels the previous one, so this is longer than it takes to hash a large store. */
+    private static final long VERIFICATION_NANOS = Duration.ofMinutes(5).toNanos();
+
     private final RaftGroup<KvResult> group;
     private final KvStore store;
     private final Clock clock;
@@ -44,6 +47,7 @@ public final class StoreComparer implements AutoCloseable {
     private volatile long comparedCompaction;
     private volatile long comparedIndex;
     private long recheckedTerm;
+    private long nextVerificationNanos;
     /** What was said of this store: what is found about another one is about a former life. */
     private volatile @Nullable StoreHashRequest answered;
 
@@ -65,6 +69,7 @@ public final class StoreComparer implements AutoCloseable {
         this.times = times;
         this.onDiffering = onDiffering;
         comparedNanos = clock.nanoTime();
+        nextVerificationNanos = comparedNanos;
         comparedCompaction = store.compactedRevision();
         worker = workers.start("store-comparison");
         store.onComparison(new Listener());
@@ -96,6 +101,7 @@ public final class StoreComparer implements AutoCloseable {
             return; // The store is closed.
         }
         if (!store.isDamaged()) {
+            verifySnapshot();
             worker.schedule(PAUSE_NANOS, this::lookForDamage);
             return;
         }
@@ -122,6 +128,23 @@ public final class StoreComparer implements AutoCloseable {
             compareSoon();
         }
         worker.schedule(PAUSE_NANOS, this::repairTokenKey);
+    }
+
+    /** Releases whose snapshots cannot be checked on arrival could also leave out the last writes. */
+    private void verifySnapshot() {
+        StoreHashRequest own = answered;
+        if (own != null && store.isUnverified()) {
+            store.verify(own);
+        }
+        long now = clock.nanoTime();
+        if (!store.isUnverified()) {
+            nextVerificationNanos = now;
+        } else if (now - nextVerificationNanos >= 0 && group.status().leader() != 0) {
+            nextVerificationNanos = now + VERIFICATION_NANOS;
+            LOG.info(
+                    "requesting a data comparison to verify a snapshot from an earlier release; if this member's data differs, move the leadership so that another member sends the next snapshot");
+            compareSoon();
+        }
     }
 
     /** As soon as there is a leader who takes it. */

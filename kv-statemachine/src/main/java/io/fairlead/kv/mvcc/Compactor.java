@@ -36,7 +36,7 @@ public final class Compactor {
     private static final int RESTS_A_STEP = 4;
     private static final int MOST_PAUSES = 10;
 
-    private static final long READERS_END_MILLIS = 1_000;
+    private static final long READERS_POLL_MILLIS = 500;
     private static final byte[] PROGRESS = "compaction".getBytes(StandardCharsets.US_ASCII);
 
     private final KvDatabase db;
@@ -53,6 +53,10 @@ public final class Compactor {
 
     private boolean isRewritePending;
     private long deletedAt;
+
+    /** Reads that are older than this write have delayed a rewrite for longer than a prompt reader takes. */
+    private volatile long overdueBefore;
+
     private long deletedBytes;
     private long averageBytes;
     private long restedFrom;
@@ -131,6 +135,17 @@ public final class Compactor {
         }
     }
 
+    /** Aborts the reads that have kept deleted versions on disk for more than half a second. Any thread. */
+    public void abortSlowReads() {
+        db.abortableReads().forEach((abort, sequence) -> {
+            if (sequence < overdueBefore) {
+                LOG.warn(
+                        "aborting a slow backup or range read, because writes need the space of the history that it keeps");
+                abort.run();
+            }
+        });
+    }
+
     /** Stops before the next step. */
     public void close() {
         closed = true;
@@ -207,7 +222,10 @@ public final class Compactor {
     private void rewriteWhenUnread(long retryMillis) {
         try {
             if (db.isRead(deletedAt)) {
-                long next = Math.min(2 * retryMillis, READERS_END_MILLIS);
+                if (retryMillis == READERS_POLL_MILLIS) {
+                    overdueBefore = deletedAt;
+                }
+                long next = Math.min(2 * retryMillis, READERS_POLL_MILLIS);
                 var unused = executor.schedule(() -> rewriteWhenUnread(next), retryMillis, TimeUnit.MILLISECONDS);
                 return;
             }

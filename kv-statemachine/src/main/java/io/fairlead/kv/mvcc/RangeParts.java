@@ -3,7 +3,6 @@ package io.fairlead.kv.mvcc;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.wire.ProtoWriter;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ public final class RangeParts {
     private final int partBytes;
     private final Fields fields;
     private final BooleanSupplier hasGivenUp;
-    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final HeldView held;
     private long bytes;
     private byte @Nullable [] first;
     /** What follows the keys. */
@@ -68,6 +67,7 @@ public final class RangeParts {
     public RangeParts(View view, RangeRequest request, Fields fields, int partBytes, BooleanSupplier hasGivenUp) {
         this.hasGivenUp = hasGivenUp;
         this.view = view;
+        held = new HeldView(view);
         this.request = request;
         this.fields = fields;
         this.partBytes = partBytes;
@@ -94,6 +94,7 @@ public final class RangeParts {
                 bytes += ProtoWriter.messageSize(fields.versions, keys.versionSize(i));
             }
             sorted = keys;
+            held.allowAbort();
             end(keys.hasMore(), keys.count());
         }
         return true;
@@ -139,6 +140,8 @@ public final class RangeParts {
         end(more[0], more[0] ? keySpace.count(range, at) : count[0]);
         if (restKeys == 0) {
             writeEnd(part);
+        } else {
+            held.allowAbort();
         }
         first = part.toByteArray();
         return true;
@@ -173,7 +176,7 @@ public final class RangeParts {
 
     /** The next part; empty behind the last one, and when this is closed. */
     public byte[] next() {
-        if (!view.tryRetain()) {
+        if (!held.tryRetain()) {
             return new byte[0];
         }
         try {
@@ -221,8 +224,6 @@ public final class RangeParts {
 
     /** Gives the view back. */
     public void close() {
-        if (!isClosed.getAndSet(true)) {
-            view.release();
-        }
+        held.close();
     }
 }

@@ -69,6 +69,10 @@ public final class View {
         throw new IllegalArgumentException("the view has no table of type " + type);
     }
 
+    long sequence() {
+        return snapshot.getSequenceNumber();
+    }
+
     List<Object> tables() {
         return tables;
     }

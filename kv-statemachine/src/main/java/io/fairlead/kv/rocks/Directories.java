@@ -54,6 +54,7 @@ public final class Directories {
             } else {
                 Files.createDirectories(directories.current());
                 directories.writeCurrent();
+                syncDirectory(base.resolve(".."));
             }
             directories.deleteObsolete();
             return directories;
@@ -83,6 +84,7 @@ public final class Directories {
     /** Makes the next generation the present one. Its files are durable already. */
     public void switchToNext() throws IOException {
         syncDirectory(base.resolve(GENERATION + (generation + 1)));
+        syncDirectory(base); // CURRENT must never name a directory that a crash can lose.
         generation++;
         writeCurrent();
     }

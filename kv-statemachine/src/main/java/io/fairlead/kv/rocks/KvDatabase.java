@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -54,6 +56,7 @@ public final class KvDatabase {
 
     private final List<RocksObject> owned = new ArrayList<>();
     private final AtomicInteger references = new AtomicInteger(1);
+    private final Map<Runnable, Long> abortableReads = new ConcurrentHashMap<>();
     private final Path directory;
     private final RocksDB db;
     private final List<ColumnFamilyHandle> handles;
@@ -356,6 +359,11 @@ public final class KvDatabase {
         } catch (RocksDBException e) {
             throw new StorageException("cannot check for reads in progress in the RocksDB database " + directory, e);
         }
+    }
+
+    /** The actions that abort reads in progress, each with the number of the newest write that its read sees. */
+    public Map<Runnable, Long> abortableReads() {
+        return abortableReads;
     }
 
     /** Writes all files anew, without what was deleted; may take long. */

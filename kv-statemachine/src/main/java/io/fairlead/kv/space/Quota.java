@@ -213,6 +213,9 @@ public final class Quota implements AutoCloseable {
                 freeSpace(compaction, now, missing);
             } else if (now >= limit * CROWDED || alarm.isRaised()) {
                 store.giveRoomBack();
+                if (alarm.isRaised()) {
+                    store.abortSlowReads();
+                }
             }
         } finally {
             if (nextCheck != null) {

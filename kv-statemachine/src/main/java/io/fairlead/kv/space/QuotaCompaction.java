@@ -55,6 +55,7 @@ final class QuotaCompaction {
     private final long smallestStep;
     private final HistorySize history;
     private boolean isWorking;
+    private long mostFree;
     private long reclaimedRevision = -1;
     private long reclaimedSize;
 
@@ -77,8 +78,14 @@ final class QuotaCompaction {
      */
     Progress advance(long used, long missing) {
         if (isWorking) {
+            // Rewriting the files takes time, so it must be able to start before the space is used up.
+            mostFree = Math.max(mostFree, quotaBytes - used);
+            if (missing > 0 || quotaBytes - used < mostFree / 4) {
+                store.abortSlowReads();
+            }
             return Progress.WORKING;
         }
+        mostFree = quotaBytes - used;
         reclaimedSize = Math.min(reclaimedSize, used);
         if (missing <= 0 && used < quotaBytes * MEASURED_FROM) {
             return Progress.IDLE;

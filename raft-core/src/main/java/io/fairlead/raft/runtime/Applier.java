@@ -359,6 +359,6 @@ final class Applier<R> {
                 configuration.id().index(),
                 0,
                 0);
-        reports.frozen(draft, stateMachine.snapshot());
+        reports.frozen(draft, stateMachine.snapshotAt(applied.index()));
     }
 }

@@ -81,6 +81,18 @@ public interface StateMachine<R> extends AutoCloseable {
     Snapshot snapshot();
 
     /**
+     * Captures the current state for a snapshot with a known index. The group calls this method; by default it calls
+     * {@link #snapshot}. Override it to record the index, so that {@link #restore} can check it.
+     *
+     * @param lastIncludedIndex the index that {@link #restore} will receive. It is above that of the last command if
+     *     elections or membership changes have followed, whose entries are not passed to the state machine
+     * @return a view of the current state that later commands do not change
+     */
+    default Snapshot snapshotAt(long lastIncludedIndex) {
+        return snapshot();
+    }
+
+    /**
      * Replaces the whole state with the state from a snapshot. If the member crashes during the call, the method is
      * called again after the restart.
      *

@@ -2,6 +2,7 @@ package io.fairlead.server.adapter.etcd;
 
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.mvcc.ReadAbortedException;
 import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.NoTokenException;
@@ -68,6 +69,9 @@ final class EtcdErrors {
         }
         if (cause instanceof LimitExceededException exceeded) {
             return new RpcError(Code.RESOURCE_EXHAUSTED, exceeded.getMessage());
+        }
+        if (cause instanceof ReadAbortedException aborted) {
+            return new RpcError(Code.RESOURCE_EXHAUSTED, String.valueOf(aborted.getMessage()));
         }
         if (cause instanceof StoreClosedException) {
             return STOPPED;

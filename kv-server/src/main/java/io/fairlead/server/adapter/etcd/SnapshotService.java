@@ -5,10 +5,12 @@ import io.fairlead.kv.KvBackup;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.SnapshotRequest;
 import io.fairlead.kv.proto.SnapshotResponse;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ReplicaException;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.Requests;
 import io.fairlead.server.rpc.Responses;
@@ -77,6 +79,18 @@ final class SnapshotService {
         return true;
     }
 
+    /** Not UNAVAILABLE, which etcd's client would retry forever without showing the cause. */
+    private static void refuse(String cause) {
+        throw new RequestException(new RpcError(Code.FAILED_PRECONDITION, cause));
+    }
+
+    private static RpcError errorOf(Throwable failure) {
+        return Failures.unwrap(failure) instanceof ReplicaException known
+                        && known.reason() == ReplicaException.Reason.STOPPED
+                ? new RpcError(Code.FAILED_PRECONDITION, "backup refused: " + known.getMessage())
+                : EtcdErrors.of(failure);
+    }
+
     private void unregister(Transfer transfer) {
         synchronized (transfers) {
             transfers.remove(transfer);
@@ -124,7 +138,9 @@ final class SnapshotService {
             }
             hasStarted = true;
             replica.read(caller, Need.ROOT, Freshness.LOCAL, Length.SHORT, store -> takePlace())
-                    .thenCompose(admitted -> replica.members(Caller.SERVER, Freshness.LOCAL))
+                    .thenCompose(admitted -> replica.backupRefusal())
+                    .thenAccept(refusal -> refusal.ifPresent(SnapshotService::refuse))
+                    .thenCompose(accepted -> replica.members(Caller.SERVER, Freshness.LOCAL))
                     .thenCompose(members -> replica.read(
                             caller,
                             Need.NOTHING,
@@ -133,7 +149,7 @@ final class SnapshotService {
                             store -> retain(store.backup(members, BLOB_BYTES))))
                     .whenComplete((opened, failure) -> {
                         if (failure != null) {
-                            responses.fail(EtcdErrors.of(failure));
+                            responses.fail(errorOf(failure));
                         } else {
                             measure(opened);
                         }
@@ -169,7 +185,7 @@ final class SnapshotService {
             replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> opened.measure())
                     .whenComplete((hasMore, failure) -> {
                         if (failure != null) {
-                            responses.fail(EtcdErrors.of(failure));
+                            responses.fail(errorOf(failure));
                         } else if (hasMore) {
                             measure(opened);
                         } else if (!isClosed()) {
@@ -184,7 +200,7 @@ final class SnapshotService {
             replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.LONG, store -> messages(opened.next()))
                     .whenComplete((messages, failure) -> {
                         if (failure != null) {
-                            responses.fail(EtcdErrors.of(failure));
+                            responses.fail(errorOf(failure));
                             return;
                         }
                         messages.forEach(responses::send);

@@ -3,6 +3,7 @@ package io.fairlead.server.service.backup;
 import io.fairlead.kv.KvBackup;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.RaftGroup;
@@ -116,6 +117,12 @@ public final class BackupScheduler implements AutoCloseable {
             inProgress = backup;
             if (isClosed) {
                 return;
+            }
+            if (store.isDamaged()
+                    || store.hasAlarm(AlarmType.CORRUPT)
+                    || store.differingMembers().contains(group.memberId())) {
+                // It would replace the backups from which the cluster has to be restored.
+                throw new IOException("this member's store is corrupt, or the CORRUPT alarm is active");
             }
             Path file = files.save(backup, startedAt);
             newest = startedAt;

@@ -171,7 +171,9 @@ public final class ClusterClient implements AutoCloseable {
     /** The same for this member and no other. */
     <A> ClientStream<A> openStream(Endpoint endpoint, String method, Parser<A> answers) {
         Map<String, String> metadata = metadata(endpoint);
-        metadata.put("hasleader", "true");
+        if (!method.equals("etcdserverpb.Maintenance/Snapshot")) { // A cluster without a quorum is recovered from one.
+            metadata.put("hasleader", "true");
+        }
         config.journal().accept(method + " at " + endpoint + " (stream opened)");
         return connection(endpoint).startCall(method, answers, metadata);
     }

@@ -2,9 +2,11 @@ package io.fairlead.cli.kvctl.file;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,9 +30,27 @@ public final class TempPath implements AutoCloseable {
         return path;
     }
 
-    /** Gives it its name, in one step. */
+    /** Gives it its final name in one step. The contents and the name then survive a power loss. */
     public void moveTo(Path target) throws IOException {
+        try (Stream<Path> all = Files.walk(path)) {
+            for (Path one : all.toList()) {
+                sync(one);
+            }
+        }
         Files.move(path, target, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        sync(target.toAbsolutePath().resolveSibling("."));
+    }
+
+    private static void sync(Path path) throws IOException {
+        boolean isDirectory = Files.isDirectory(path);
+        try (FileChannel channel =
+                FileChannel.open(path, isDirectory ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
+            channel.force(true);
+        } catch (IOException e) {
+            if (!isDirectory) { // Windows and some network file systems cannot sync a directory.
+                throw e;
+            }
+        }
     }
 
     private void delete() {
