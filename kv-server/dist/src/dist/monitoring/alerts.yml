@@ -105,3 +105,45 @@ groups:
         annotations:
           summary: "The newest backup is {{ $value | humanizeDuration }} old"
           description: No member has saved a backup in the last 24 hours. Check the logs of the members that have --backup-dir set.
+      - alert: FairleadNoSpaceAlarm
+        expr: max by (job) (fairlead_alarm_active{job="fairlead",alarm="NOSPACE"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The NOSPACE alarm is active"
+          description: The cluster rejects writes that add data. Delete keys and compact the history, or increase --quota-backend-bytes.
+      - alert: FairleadCorruptAlarm
+        expr: max by (job) (fairlead_alarm_active{job="fairlead",alarm="CORRUPT"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The CORRUPT alarm is active"
+          description: The cluster rejects all writes, because the data of its members differs. Restore a backup from before the corruption.
+      - alert: FairleadCertificateExpiresSoon
+        expr: fairlead_certificate_expiry_timestamp_seconds{job="fairlead"} - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.usage }} certificate {{ $labels.subject }} on the {{ $labels.port }} port of {{ $labels.instance }} has less than 14 days left"
+          description: Replace the file. No restart is needed. Remove a CA that is no longer used from the CA file.
+      - alert: FairleadCertificateExpiring
+        expr: fairlead_certificate_expiry_timestamp_seconds{job="fairlead"} - time() < 86400
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.usage }} certificate {{ $labels.subject }} on the {{ $labels.port }} port of {{ $labels.instance }} has expired or has less than a day left"
+          description: New TLS connections fail after the expiry. Replace the file. No restart is needed.
+      - alert: FairleadApiTokenExpiresSoon
+        expr: min by (job) (fairlead_api_token_next_expiry_timestamp_seconds{job="fairlead"}) - time() < 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An API token expires within 7 days"
+          description: Find it with 'kvctl token list'. Deploy a new token, then revoke the old one.
+      - alert: FairleadApiTokenExpired
+        expr: max by (job) (fairlead_api_tokens_expired{job="fairlead"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "An API token has expired"
+          description: Programs that use it are rejected. Find it with 'kvctl token list'. Deploy a new token, then revoke the old one.

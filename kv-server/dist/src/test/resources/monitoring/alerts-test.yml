@@ -81,3 +81,81 @@ tests:
             exp_annotations:
               summary: A service has no available instance
               description: Its callers find no instance. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+  - name: FairleadNoSpaceAlarm fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_alarm_active{job="fairlead",instance="n1",alarm="NOSPACE"}', values: '0x10 1x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadNoSpaceAlarm}
+      - eval_time: 20m
+        alertname: FairleadNoSpaceAlarm
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fairlead}
+            exp_annotations:
+              summary: The NOSPACE alarm is active
+              description: The cluster rejects writes that add data. Delete keys and compact the history, or increase --quota-backend-bytes.
+  - name: FairleadCorruptAlarm fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_alarm_active{job="fairlead",instance="n1",alarm="CORRUPT"}', values: '0x10 1x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadCorruptAlarm}
+      - eval_time: 20m
+        alertname: FairleadCorruptAlarm
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fairlead}
+            exp_annotations:
+              summary: The CORRUPT alarm is active
+              description: The cluster rejects all writes, because the data of its members differs. Restore a backup from before the corruption.
+  - name: FairleadCertificateExpiresSoon fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_certificate_expiry_timestamp_seconds{job="fairlead",instance="n1",port="peer",usage="ca",subject="CN=ca"}', values: '1210200x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadCertificateExpiresSoon}
+      - eval_time: 20m
+        alertname: FairleadCertificateExpiresSoon
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead, instance: n1, port: peer, usage: ca, subject: CN=ca}
+            exp_annotations:
+              summary: The ca certificate CN=ca on the peer port of n1 has less than 14 days left
+              description: Replace the file. No restart is needed. Remove a CA that is no longer used from the CA file.
+  - name: FairleadCertificateExpiring fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_certificate_expiry_timestamp_seconds{job="fairlead",instance="n1",port="peer",usage="ca",subject="CN=ca"}', values: '87000x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadCertificateExpiring}
+      - eval_time: 20m
+        alertname: FairleadCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: critical, job: fairlead, instance: n1, port: peer, usage: ca, subject: CN=ca}
+            exp_annotations:
+              summary: The ca certificate CN=ca on the peer port of n1 has expired or has less than a day left
+              description: New TLS connections fail after the expiry. Replace the file. No restart is needed.
+  - name: FairleadApiTokenExpiresSoon fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_api_token_next_expiry_timestamp_seconds{job="fairlead",instance="n1"}', values: '605400x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadApiTokenExpiresSoon}
+      - eval_time: 20m
+        alertname: FairleadApiTokenExpiresSoon
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead}
+            exp_annotations:
+              summary: An API token expires within 7 days
+              description: Find it with 'kvctl token list'. Deploy a new token, then revoke the old one.
+  - name: FairleadApiTokenExpired fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_api_tokens_expired{job="fairlead",instance="n1"}', values: '0x10 1x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadApiTokenExpired}
+      - eval_time: 20m
+        alertname: FairleadApiTokenExpired
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead}
+            exp_annotations:
+              summary: An API token has expired
+              description: Programs that use it are rejected. Find it with 'kvctl token list'. Deploy a new token, then revoke the old one.

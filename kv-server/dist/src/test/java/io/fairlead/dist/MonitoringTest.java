@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
@@ -39,7 +40,10 @@ class MonitoringTest {
                 wanted.add(metrics.group());
             }
         }
-        try (TestMember member = new TestMember("--backup-dir=" + directory)) {
+        try (TestMember member = new TestMember(
+                "--backup-dir=" + directory,
+                "--auto-tls",
+                "--listen-metrics-urls=https://127.0.0.1:" + FreePort.next())) {
             HttpTester http = new HttpTester(member.port());
             http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}");
             http.send("PUT", "/registry/v1/services/a/instances/1", "{\"host\":\"127.0.0.1\"}");

@@ -14,6 +14,7 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.observability.metrics.CallMetrics;
+import io.fairlead.server.observability.metrics.ExpiryMetrics;
 import io.fairlead.server.observability.metrics.LimitMetrics;
 import io.fairlead.server.observability.metrics.OpenTelemetryTracer;
 import io.fairlead.server.observability.metrics.RegistryMetrics;
@@ -33,6 +34,7 @@ import io.fairlead.server.transport.HttpDispatcher;
 import io.fairlead.server.transport.OpsEndpoints;
 import io.fairlead.server.transport.TransportServer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -98,6 +100,8 @@ public record ClientEndpoints(
                 consensus.machine().watches(),
                 config.dataDirectory(),
                 replica::quotaBytes);
+        ExpiryMetrics.register(registry, tls.clients(), tls.peers());
+        ExpiryMetrics.register(registry, consensus.store(), Clock.systemUTC());
         StaleReadMetrics.register(registry, replica.staleReads());
         CallMetrics.register(registry, rpcs);
         LimitMetrics.register(registry, AllLimits.GROUPS, replica.memory());

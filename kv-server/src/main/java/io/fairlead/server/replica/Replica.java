@@ -400,7 +400,7 @@ public final class Replica implements AutoCloseable {
             if (ticket != null) {
                 writeThrottle.onApplied(ticket, index);
             }
-            recordIfSlow(caller, request, startNanos);
+            recordIfSlow(caller, request, startNanos, Long.MAX_VALUE);
             if (WriteEffects.mayHaveChanged(request, result)) {
                 caller.noteWrite();
             }
@@ -410,7 +410,7 @@ public final class Replica implements AutoCloseable {
         @Override
         public void onFailed(RaftException failure) {
             refusals.countFailedProposal();
-            recordIfSlow(caller, request, startNanos);
+            recordIfSlow(caller, request, startNanos, Long.MAX_VALUE);
             if (failure.effect() != RaftException.Effect.NONE) {
                 caller.noteWrite();
             }
@@ -423,9 +423,9 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    private void recordIfSlow(Caller caller, @Nullable MessageLite request, long startNanos) {
+    private void recordIfSlow(Caller caller, @Nullable MessageLite request, long startNanos, long raftNanos) {
         if (slowCalls.isSlow(startNanos) && caller != Caller.SERVER) {
-            slowCalls.add(caller, authorizer.userName(caller), request, startNanos);
+            slowCalls.add(caller, authorizer.userName(caller), request, startNanos, raftNanos);
         }
     }
 
@@ -479,8 +479,9 @@ public final class Replica implements AutoCloseable {
         } else {
             writeThrottle.onRead(caller.lane());
             caller.behind(barriers, failure -> {
+                done.barrierNanos = System.nanoTime() - done.startNanos;
                 if (failure != null) {
-                    recordIfSlow(caller, request, done.startNanos);
+                    recordIfSlow(caller, request, done.startNanos, done.barrierNanos);
                     done.completeExceptionally(refusals.recordFailedBarrier(failure));
                 } else if (!newClusterGate.isOpen()) {
                     var unused = newClusterGate.opened().thenRun(() -> read(caller, length, read, done));
@@ -508,6 +509,7 @@ public final class Replica implements AutoCloseable {
         private final Caller caller;
         private final @Nullable MessageLite request;
         private final long startNanos = System.nanoTime();
+        private long barrierNanos;
 
         PendingRead(Caller caller, @Nullable MessageLite request) {
             this.caller = caller;
@@ -515,7 +517,7 @@ public final class Replica implements AutoCloseable {
         }
 
         void succeed(T value) {
-            recordIfSlow(caller, request, startNanos);
+            recordIfSlow(caller, request, startNanos, barrierNanos);
             complete(value);
         }
     }

@@ -1,6 +1,7 @@
 package io.fairlead.server.replica;
 
 import com.google.protobuf.MessageLite;
+import io.fairlead.server.common.Internal;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,11 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> any.
  */
 public final class SlowCalls {
+    /** The cause of a request whose delay this member cannot attribute. */
+    @Internal
+    public static final String UNEXPLAINED =
+            "no measured delay explains it; check the size of the request, the CPU load and the other members";
+
     private static final Logger LOG = LoggerFactory.getLogger(SlowCalls.class);
     private static final int MAX_RETAINED = 100;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -62,10 +68,10 @@ public final class SlowCalls {
         return System.nanoTime() - startNanos > limitNanos;
     }
 
-    /** Records a slow request that has just ended. */
-    void add(Caller caller, String user, @Nullable MessageLite request, long startNanos) {
+    /** Records a slow request that has just ended, and that waited for Raft during its first {@code raftNanos}. */
+    void add(Caller caller, String user, @Nullable MessageLite request, long startNanos, long raftNanos) {
         Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
-        String reason = cause.apply(startNanos);
+        String reason = raftNanos < took.toNanos() / 2 ? UNEXPLAINED : cause.apply(startNanos);
         int others;
         synchronized (last) {
             if (last.size() == MAX_RETAINED) {

@@ -14,8 +14,10 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -43,6 +45,7 @@ public final class TlsPort {
     private final FileReloader<CertifiedKey> identity;
     private final ReloadingKeyManager keyManager;
     private @Nullable ReloadingTrustManager trustManager;
+    private @Nullable FileReloader<CertifiedKey> callingIdentity;
 
     private TlsPort(TlsRules rules, Encryption encryption, boolean isSelfSigned, KeyFiles files) {
         this.rules = rules;
@@ -92,6 +95,30 @@ public final class TlsPort {
         return trustManager;
     }
 
+    private synchronized FileReloader<CertifiedKey> callingIdentity() {
+        if (callingIdentity == null) {
+            callingIdentity = identity(rules.calling());
+        }
+        return callingIdentity;
+    }
+
+    /**
+     * Returns the certificates that the next handshake would use, by their usage: {@code server}, {@code client} or {@code ca}.
+     * This reloads changed files, and so may block on the disk.
+     */
+    @Internal
+    public synchronized Map<String, List<X509Certificate>> certificates() {
+        return Map.of(
+                "server",
+                identity.get().chain(),
+                "client",
+                callingIdentity == null ? List.of() : callingIdentity.get().chain(),
+                "ca",
+                trustManager == null || !rules.authorities().isGiven()
+                        ? List.of()
+                        : List.of(trustManager.getAcceptedIssuers()));
+    }
+
     /** The key manager for inbound connections. */
     public X509ExtendedKeyManager keyManager() {
         return keyManager;
@@ -124,8 +151,7 @@ public final class TlsPort {
     /** The context for outbound connections. The remote certificate must be valid for the requested host. */
     public SslContext clientContext() {
         return build(SslContextBuilder.forClient()
-                .keyManager(
-                        rules.calling().areGiven() ? new ReloadingKeyManager(identity(rules.calling())) : keyManager)
+                .keyManager(rules.calling().areGiven() ? new ReloadingKeyManager(callingIdentity()) : keyManager)
                 .trustManager(
                         isSelfSigned ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0] : trustManager())
                 .endpointIdentificationAlgorithm(null));

@@ -2,14 +2,17 @@ package io.fairlead.server.observability.diagnostics;
 
 import io.fairlead.raft.Metric;
 import io.fairlead.raft.spi.Metrics;
-import java.util.Comparator;
+import io.fairlead.server.replica.SlowCalls;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -19,37 +22,36 @@ import java.util.function.ToLongFunction;
  */
 public final class LatencyTracker implements Metrics {
     private static final long MIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long RETENTION_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETENTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** The message template for each stage. The argument is the duration in milliseconds. */
-    private static final Map<Metric, String> STAGES = new EnumMap<>(Map.of(
-            Metric.LOG_WRITE_TIME, "this member's disk took %d ms to write the log",
-            Metric.LOG_SYNC_TIME, "this member's disk took %d ms to sync the log",
-            Metric.APPLY_TIME, "this member's store took %d ms to apply writes",
-            Metric.ROUND_TRIP_TIME, "a follower took %d ms to respond to this leader",
-            Metric.PROPOSAL_GATHER_TIME, "writes took %d ms to reach the leader",
-            Metric.PROPOSAL_QUORUM_TIME, "a quorum took %d ms to persist writes"));
+    /** The message template of each stage, which takes milliseconds. A stage comes before those that include it. */
+    private static final List<Map.Entry<Metric, String>> STAGES = List.of(
+            Map.entry(Metric.LOG_WRITE_TIME, "this member's disk took %d ms to write the log"),
+            Map.entry(Metric.LOG_SYNC_TIME, "this member's disk took %d ms to sync the log"),
+            Map.entry(Metric.APPLY_TIME, "this member's store took %d ms to apply writes"),
+            Map.entry(Metric.ROUND_TRIP_TIME, "a follower took %d ms to respond to this leader"),
+            Map.entry(Metric.PROPOSAL_GATHER_TIME, "writes took %d ms to reach the leader"),
+            Map.entry(Metric.PROPOSAL_QUORUM_TIME, "a quorum took %d ms to persist writes"));
 
     private static final String LEADER_CHANGED = "the leader changed during the request";
     private static final String NO_LEADER = "there was no leader";
-    private static final String ELSEWHERE =
-            "no delay was measured in this member's log or store; check its CPU load, and the other members if it has any";
 
     private final Metrics next;
     private final long observedGroup;
-    private final Map<Metric, Delay> longest = new ConcurrentHashMap<>();
+    private final LongSupplier nanoTime;
+
+    /** For each stage, the recent delays that no later one has exceeded, oldest first. Each queue is its own lock. */
+    private final Map<Metric, Deque<Delay>> delays = new EnumMap<>(Metric.class);
+
     private final LongAdder syncs = new LongAdder();
     private final LongAdder syncNanos = new LongAdder();
     private final LongAccumulator longestSync = new LongAccumulator(Math::max, 0);
     private volatile ToLongFunction<Metric> gauges = metric -> 0;
 
-    private record Delay(Metric stage, long nanos, long endedNanos) {
-        String describe() {
-            return stage == Metric.LEADER_CHANGES
-                    ? LEADER_CHANGED
-                    : String.format(Objects.requireNonNull(STAGES.get(stage)), TimeUnit.NANOSECONDS.toMillis(nanos));
-        }
-    }
+    private volatile long leaderChangedNanos;
+    private volatile long followerRespondedNanos;
+
+    private record Delay(long nanos, long endedNanos) {}
 
     /**
      * Log sync statistics for one interval.
@@ -62,6 +64,14 @@ public final class LatencyTracker implements Metrics {
 
     /** Observes one group, and forwards the metrics of all groups to {@code next}. */
     public LatencyTracker(Metrics next, long observedGroup) {
+        this(next, observedGroup, System::nanoTime);
+    }
+
+    LatencyTracker(Metrics next, long observedGroup, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        leaderChangedNanos = nanoTime.getAsLong();
+        followerRespondedNanos = leaderChangedNanos;
+        STAGES.forEach(stage -> delays.put(stage.getKey(), new ArrayDeque<>()));
         this.next = next;
         this.observedGroup = observedGroup;
     }
@@ -78,7 +88,7 @@ public final class LatencyTracker implements Metrics {
             public void add(Metric counter, long amount) {
                 delegate.add(counter, amount);
                 if (counter == Metric.LEADER_CHANGES) {
-                    recordDelay(counter, Long.MAX_VALUE);
+                    leaderChangedNanos = nanoTime.getAsLong();
                 }
             }
 
@@ -90,7 +100,12 @@ public final class LatencyTracker implements Metrics {
                     syncNanos.add(value);
                     longestSync.accumulate(value);
                 }
-                if (value >= MIN_DELAY_NANOS && STAGES.containsKey(distribution)) {
+                if (distribution == Metric.ROUND_TRIP_TIME) {
+                    // A slow follower delays no request while others respond.
+                    long now = nanoTime.getAsLong();
+                    recordDelay(distribution, Math.min(value, now - followerRespondedNanos));
+                    followerRespondedNanos = now;
+                } else {
                     recordDelay(distribution, value);
                 }
             }
@@ -103,23 +118,44 @@ public final class LatencyTracker implements Metrics {
     }
 
     private void recordDelay(Metric stage, long nanos) {
-        longest.merge(
-                stage,
-                new Delay(stage, nanos, System.nanoTime()),
-                (known, now) ->
-                        now.nanos >= known.nanos || now.endedNanos - known.endedNanos > RETENTION_NANOS ? now : known);
+        Deque<Delay> recent = nanos < MIN_DELAY_NANOS ? null : delays.get(stage);
+        if (recent == null) {
+            return;
+        }
+        long now = nanoTime.getAsLong();
+        synchronized (recent) {
+            while (!recent.isEmpty() && recent.getLast().nanos <= nanos) {
+                recent.removeLast();
+            }
+            if (recent.isEmpty() || now - recent.getLast().endedNanos >= MIN_DELAY_NANOS) {
+                recent.add(new Delay(nanos, now));
+            }
+            while (now - recent.getFirst().endedNanos > RETENTION_NANOS) {
+                recent.removeFirst();
+            }
+        }
     }
 
-    /** Describes the slowest stage that this member has observed since a {@link System#nanoTime} value. */
+    /** Describes the stage that took at least half of the time since a {@link System#nanoTime} value, if there is one. */
     public String slowestStageSince(long beganNanos) {
         if (gauges.applyAsLong(Metric.LEADER) == 0) {
             return NO_LEADER;
         }
-        return longest.values().stream()
-                .filter(delay -> delay.endedNanos - beganNanos >= 0)
-                .max(Comparator.comparingLong(Delay::nanos))
-                .map(Delay::describe)
-                .orElse(ELSEWHERE);
+        long half = (nanoTime.getAsLong() - beganNanos) / 2;
+        if (leaderChangedNanos - beganNanos >= half) {
+            return LEADER_CHANGED;
+        }
+        for (Map.Entry<Metric, String> stage : STAGES) {
+            Deque<Delay> recent = Objects.requireNonNull(delays.get(stage.getKey()));
+            synchronized (recent) {
+                for (Delay delay : recent) {
+                    if (Math.min(delay.nanos, delay.endedNanos - beganNanos) >= half) {
+                        return String.format(stage.getValue(), TimeUnit.NANOSECONDS.toMillis(delay.nanos));
+                    }
+                }
+            }
+        }
+        return SlowCalls.UNEXPLAINED;
     }
 
     /** Returns and resets the sync statistics. */

@@ -4,12 +4,14 @@ import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.StoreCounters;
 import io.fairlead.kv.StoreCounters.Kind;
+import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.watch.Watches;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -28,6 +30,12 @@ public final class StoreMetrics {
         Exports exports = new Exports(registry);
         registerOperations(exports, store.counters());
         registerWatches(exports, watches);
+        exports.gauges(
+                "fairlead_alarm_active",
+                "1 while the alarm NOSPACE or CORRUPT is active in the cluster, otherwise 0.",
+                List.of("alarm"),
+                series -> EnumSet.complementOf(EnumSet.of(AlarmType.NONE, AlarmType.UNRECOGNIZED))
+                        .forEach(type -> series.add(store.hasAlarm(type) ? 1 : 0, type.name())));
         exports.gauge(
                 "etcd_mvcc_db_total_size_in_bytes",
                 "Size of the store's files and of its unflushed data in memory, in bytes.",

@@ -521,7 +521,7 @@ export const reasons = {
   'a quorum took long to persist writes': '多数成员持久化写入过慢',
   'the leader changed during the request': '请求期间领导者发生变更',
   'there was no leader': '当时没有领导者',
-  "no delay was measured in this member's log or store; check its CPU load, and the other members if it has any": '本成员的日志和存储未测到延迟，请检查其 CPU 负载以及其他成员',
+  'no measured delay explains it; check the size of the request, the CPU load and the other members': '测得的延迟均不足以解释，请检查请求大小、CPU 负载以及其他成员',
   'the peer URL is missing': '缺少对等 URL',
   "the peer URL '{0}' is invalid: write it as in {1}": '对等 URL“{0}”无效，格式应如 {1}',
   "the peer URL '{0}' belongs to another member": '对等 URL“{0}”已被其他成员使用',

@@ -54,7 +54,7 @@ class MetricsReferenceTest {
             alerts, see [Monitoring and alerts](../operations/monitoring.md).
 
             - A histogram is exported as the series `NAME_bucket`, `NAME_count` and `NAME_sum`.
-            - `fairlead_backup_age_seconds` exists only on members with `--backup-dir`.
+            - `fairlead_backup_age_seconds` exists only on members with `--backup-dir`, and `fairlead_certificate_*` only with TLS.
             - `etcd_http_*` exists only with `--enable-v2`. These and `etcd_server_healthcheck*` appear with the \
             first request. Metrics about other members appear when the cluster has any.
             - `etcd_server_proposals_committed_total` and `etcd_server_proposals_applied_total` are gauges in etcd. \
@@ -117,7 +117,7 @@ class MetricsReferenceTest {
 
     @BeforeAll
     static void startCluster(@TempDir Path backups) throws IOException {
-        List<String> peers = Stream.generate(() -> "http://127.0.0.1:" + FreePort.next())
+        List<String> peers = Stream.generate(() -> "https://127.0.0.1:" + FreePort.next())
                 .limit(3)
                 .toList();
         for (int i = 0; i < peers.size(); i++) {
@@ -126,6 +126,7 @@ class MetricsReferenceTest {
                     "--listen-peer-urls=" + peers.get(i),
                     "--initial-advertise-peer-urls=" + peers.get(i),
                     "--initial-cluster=m0=%s,m1=%s,m2=%s".formatted(peers.toArray()),
+                    "--peer-auto-tls",
                     "--enable-v2",
                     "--backup-dir=" + backups.resolve("m" + i)));
         }
