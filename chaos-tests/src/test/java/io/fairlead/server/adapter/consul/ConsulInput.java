@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fairlead.chaos.input.Decoder;
 import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebInput;
 import java.util.List;
@@ -24,12 +25,14 @@ public final class ConsulInput {
                 Decoder.ofText(
                         "consul: checks",
                         WebException.class,
-                        WebInput.only(input -> CheckDefinition.parse(JsonBody.parse(HttpBody.of(input)), "a", "b", "")),
+                        WebInput.only(input -> CheckDefinition.parse(
+                                JsonBody.parse(HttpBody.of(input), new Warnings()), "a", "b", "", 80)),
                         "{\"HTTP\":\"http://a:1/b\",\"interval\":\"1m30s\",\"Timeout\":5000000,\"FailuresBeforeCritical\":2}"),
                 Decoder.ofText(
                         "consul: keys",
                         WebException.class,
-                        WebInput.only(input -> KvRoutes.parseOperation("set", JsonBody.parse(HttpBody.of(input)))),
+                        WebInput.only(input ->
+                                KvRoutes.parseOperation("set", JsonBody.parse(HttpBody.of(input), new Warnings()))),
                         "{\"Key\":\"a\",\"Value\":\"MQ==\",\"Flags\":16210313421097356768,\"Index\":1}"));
     }
 }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -74,16 +75,6 @@ final class AgentRoutes {
         return writer.choose(request.caller(), changes.edit().rights(), found);
     }
 
-    /** Removing an unknown ID succeeds, unless the ID could be one that is hidden from the caller. */
-    private Optional<Instance> chooseToRemove(
-            WebRequest request, CatalogChanges changes, Stream<RegisteredInstance> found, WebException unknown) {
-        Optional<Instance> chosen = choose(request, changes, found);
-        if (chosen.isEmpty() && !changes.edit().rights().isRoot()) {
-            throw unknown;
-        }
-        return chosen;
-    }
-
     // ------------------------------------------------------------------------------------------------ services
 
     private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
@@ -108,9 +99,8 @@ final class AgentRoutes {
         return write(
                 request,
                 id,
-                (changes, host) -> chooseToRemove(
-                                request, changes, host.withServiceId(changes.catalog(), id), unknownService(id))
-                        .ifPresent(found -> changes.edit().remove(found.key(), "deregistered by its client")));
+                (changes, host) -> changes.edit()
+                        .remove(requireService(request, changes, host).key(), "deregistered by its client"));
     }
 
     private Instance requireService(WebRequest request, CatalogChanges changes, NodeScope host) {
@@ -186,15 +176,15 @@ final class AgentRoutes {
         if (name.isEmpty()) {
             throw new WebException(400, "Missing check name");
         }
-        Check check = CheckDefinition.parse(body, name, name, localHost(request));
+        IntFunction<Check> check = port -> CheckDefinition.parse(body, name, name, localHost(request), port);
         return write(request, service, (changes, host) -> {
             if (service.isEmpty()) {
-                changes.putCheck(host, recordOf(changes, host), CheckDefinition.forNode(check), "");
+                changes.putCheck(host, recordOf(changes, host), CheckDefinition.forNode(check.apply(0)), "");
                 return;
             }
             Instance holder = choose(request, changes, host.withServiceId(changes.catalog(), service))
                     .orElseThrow(() -> new WebException(404, "ServiceID \"" + service + "\" does not exist"));
-            changes.putCheck(host, holder, check, "");
+            changes.putCheck(host, holder, check.apply(holder.port()), "");
         });
     }
 
@@ -203,9 +193,10 @@ final class AgentRoutes {
         return write(
                 request,
                 id,
-                (changes, host) -> chooseToRemove(
-                                request, changes, host.withCheckId(changes.catalog(), id), unknownCheck(id))
-                        .ifPresent(found -> changes.removeCheck(found, id)));
+                (changes, host) -> changes.removeCheck(
+                        choose(request, changes, host.withCheckId(changes.catalog(), id))
+                                .orElseThrow(() -> unknownCheck(id)),
+                        id));
     }
 
     private CompletionStage<WebResponse> report(WebRequest request, CheckStatus status) {
@@ -213,7 +204,7 @@ final class AgentRoutes {
     }
 
     private CompletionStage<WebResponse> updateCheck(WebRequest request, JsonBody body) {
-        UnsupportedInput.refuseOthers(body, UPDATE_FIELDS);
+        UnsupportedInput.checkOthers(body, UPDATE_FIELDS);
         String status = body.get("Status").text();
         if (!status.matches("passing|warning|critical")) {
             throw new WebException(400, "Invalid check status: '" + status + "'");

@@ -28,7 +28,7 @@ record CatalogCheck(String serviceId, Check check, String description) {
                     + " CreateIndex ModifyIndex");
 
     static CatalogCheck parse(JsonBody body) {
-        UnsupportedInput.refuseOthers(body, FIELDS);
+        UnsupportedInput.checkOthers(body, FIELDS);
         String id = body.get("CheckID").textOr(body.get("Name").text());
         if (id.isEmpty()) {
             throw new WebException(500, "failed inserting check: it has neither a CheckID nor a Name");

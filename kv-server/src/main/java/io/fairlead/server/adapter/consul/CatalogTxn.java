@@ -230,7 +230,7 @@ final class CatalogTxn {
                         return node == null ? null : format.node(node);
                     },
                     () -> {
-                        UnsupportedInput.refuseOthers(operation.item, NODE_FIELDS);
+                        UnsupportedInput.checkOthers(operation.item, NODE_FIELDS);
                         NodeDefinition wanted = NodeDefinition.parse(operation.item, "Meta");
                         changes.putNode(wanted.address().isEmpty() ? wanted.withAddress(name) : wanted);
                     },

@@ -5,10 +5,14 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.service.registry.Catalog;
+import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
+import io.fairlead.server.service.registry.RegisteredInstance;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,14 +42,16 @@ final class CatalogWriteRoutes {
     }
 
     private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
-        UnsupportedInput.refuseOthers(body, REGISTRATION_FIELDS);
-        NodeDefinition node = NodeDefinition.parse(body, "NodeMeta");
-        boolean skipsNode = body.get("SkipNodeUpdate").asBoolean();
-        if (node.address().isEmpty() && !skipsNode) {
-            throw new WebException(500, "Must provide address if SkipNodeUpdate is not set");
-        }
-        ServiceDefinition service =
-                UnsupportedInput.isEmpty(body.get("Service")) ? null : ServiceDefinition.ofCatalog(body.get("Service"));
+        UnsupportedInput.checkOthers(body, REGISTRATION_FIELDS);
+        JsonBody described = body.get("Service");
+        ServiceDefinition service = UnsupportedInput.isEmpty(described)
+                ? null
+                : ServiceDefinition.ofCatalog(described.without("Check", "Checks"));
+        // Consul has no checks inside the service, but earlier releases ran them like an agent's.
+        List<Check> ownChecks = service == null ? List.of() : service.checks(described, "");
+        NodeDefinition node =
+                service == null ? NodeDefinition.parse(body, "NodeMeta") : NodeDefinition.parseFor(service, body);
+        boolean skipsNode = skipsNode(body, node, service);
         List<JsonBody> definitions = Stream.concat(body.get("Checks").elements().stream(), Stream.of(body.get("Check")))
                 .filter(check -> !UnsupportedInput.isEmpty(check))
                 .toList();
@@ -60,19 +66,37 @@ final class CatalogWriteRoutes {
                 definitions.stream().map(CatalogCheck::parse).toList();
         Length length = node.id().isEmpty() && checks.size() <= 2 ? Length.SHORT : Length.LONG;
         return writer.write(request.caller(), node.name(), length, changes -> {
-                    NodeScope scope = place(changes, node, skipsNode, service, !checks.isEmpty());
+                    NodeScope scope = place(
+                            changes,
+                            service == null ? node : storable(changes, node, request),
+                            skipsNode,
+                            service,
+                            !checks.isEmpty());
                     // The node's checks come first, so that a service on a failing node is never available.
                     checks.stream()
                             .filter(check -> check.serviceId().isEmpty())
                             .forEach(check -> putCheck(request.caller(), changes, scope, check));
                     if (service != null) {
-                        changes.putService(scope, service, List.of(), true);
+                        changes.putService(scope, service, ownChecks, true);
                     }
                     checks.stream()
                             .filter(check -> !check.serviceId().isEmpty())
                             .forEach(check -> putCheck(request.caller(), changes, scope, check));
                 })
                 .thenApply(any -> ConsulResponses.ofBoolean(true));
+    }
+
+    /** A service with its own address needs none for its node, and then leaves an existing node as it is. */
+    private static boolean skipsNode(JsonBody body, NodeDefinition node, @Nullable ServiceDefinition service) {
+        boolean isRequested = body.get("SkipNodeUpdate").asBoolean();
+        if (isRequested || !node.address().isEmpty()) {
+            return isRequested;
+        }
+        if (service == null || service.address().isEmpty()) {
+            throw new WebException(500, "Must provide address if SkipNodeUpdate is not set");
+        }
+        body.warnings().add("the field 'Address' is missing, so a new node gets the address of the service");
+        return !node.needsRecord();
     }
 
     private void putCheck(Caller caller, CatalogChanges changes, NodeScope scope, CatalogCheck check) {
@@ -119,6 +143,15 @@ final class CatalogWriteRoutes {
         return scope(changes, changes.putNode(wanted), wanted.address());
     }
 
+    /** During an upgrade a service is registered without its node's description, as the earlier release does. */
+    private static NodeDefinition storable(CatalogChanges changes, NodeDefinition node, WebRequest request) {
+        if (!node.needsRecord() || changes.hasNodes()) {
+            return node;
+        }
+        request.warnings().add("the node's ID, NodeMeta and TaggedAddresses were ignored: they need feature level 2");
+        return new NodeDefinition(node.name(), "", node.address(), Map.of(), Map.of());
+    }
+
     private static Node unrecorded(String name, String address) {
         return new Node(name, address, false, null, 0);
     }
@@ -139,30 +172,66 @@ final class CatalogWriteRoutes {
     }
 
     private CompletionStage<WebResponse> deregister(WebRequest request, JsonBody body) {
+        String serviceId = body.get("ServiceID").text();
+        if (!serviceId.isEmpty()) {
+            return deregisterService(request, body, serviceId);
+        }
         // With a misspelled ServiceID, the request would remove the whole node.
         UnsupportedInput.refuseOthers(body, REMOVAL_FIELDS);
         String node = NodeDefinition.nameIn(body);
-        String serviceId = body.get("ServiceID").text();
         String checkId = body.get("CheckID").text();
         Caller caller = request.caller();
         return writer.write(caller, node, Length.LONG, changes -> {
                     NodeScope scope = NodeScope.ofName(node, changes.hasNodes());
-                    if (!serviceId.isEmpty()) {
-                        writer.choose(
-                                        caller,
-                                        changes.edit().rights(),
-                                        scope.withServiceId(changes.catalog(), serviceId))
-                                .ifPresent(found -> changes.edit().remove(found.key(), REMOVAL_REASON));
-                    } else if (!checkId.isEmpty()) {
+                    if (!checkId.isEmpty()) {
                         writer.choose(caller, changes.edit().rights(), scope.withCheckId(changes.catalog(), checkId))
                                 .ifPresent(found -> changes.removeCheck(found, checkId));
                     } else {
                         changes.edit().removeNode(node, "its node was " + REMOVAL_REASON);
                     }
                 })
-                .thenCompose(any -> serviceId.isEmpty() && checkId.isEmpty()
+                .thenCompose(any -> checkId.isEmpty()
                         ? sessions.endSessionsOf(caller, node)
                         : CompletableFuture.completedFuture(false))
                 .thenApply(any -> ConsulResponses.ofBoolean(true));
+    }
+
+    private CompletionStage<WebResponse> deregisterService(WebRequest request, JsonBody body, String id) {
+        UnsupportedInput.checkOthers(body, REMOVAL_FIELDS);
+        String node = body.get("Node").text();
+        return writer.write(
+                        request.caller(),
+                        node,
+                        Length.LONG,
+                        changes -> writer.choose(
+                                        request.caller(),
+                                        changes.edit().rights(),
+                                        candidates(changes, node, id).stream())
+                                .ifPresentOrElse(
+                                        found -> changes.edit().remove(found.key(), REMOVAL_REASON),
+                                        () -> request.warnings()
+                                                .add("nothing was removed: the node has no service with this ID")))
+                .thenApply(any -> ConsulResponses.ofBoolean(true));
+    }
+
+    /** Earlier releases did not need the node, and listed an agent's service on a node named after the service's address. */
+    private static List<RegisteredInstance> candidates(CatalogChanges changes, String node, String id) {
+        Catalog catalog = changes.catalog();
+        if (!node.isBlank()) {
+            List<RegisteredInstance> onNode = NodeScope.ofName(node, changes.hasNodes())
+                    .withServiceId(catalog, id)
+                    .toList();
+            if (!onNode.isEmpty() || catalog.hasNode(node)) {
+                return onNode;
+            }
+        }
+        List<RegisteredInstance> found = (node.isBlank() ? catalog.instances() : catalog.instancesAt(node))
+                .filter(one -> one.instance().serviceId().equals(id)
+                        && changes.edit().mayWrite(one.instance().key()))
+                .toList();
+        if (found.size() > 1) {
+            throw new WebException(500, "Must provide node");
+        }
+        return found;
     }
 }

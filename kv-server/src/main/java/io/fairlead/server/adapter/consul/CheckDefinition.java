@@ -6,6 +6,7 @@ import io.fairlead.server.service.registry.CheckKind;
 import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.CheckSpecBuilder;
 import io.fairlead.server.service.registry.CheckStatus;
+import io.fairlead.server.service.registry.CheckTarget;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -27,9 +28,10 @@ final class CheckDefinition {
      * @param defaultId the ID to use if the definition has none
      * @param defaultName the name to use if the definition has none
      * @param localHost the address that a loopback host in the target stands for
+     * @param port the port of the service, for a TCP or gRPC target that has none
      */
-    static Check parse(JsonBody body, String defaultId, String defaultName, String localHost) {
-        UnsupportedInput.refuseOthers(body, FIELDS);
+    static Check parse(JsonBody body, String defaultId, String defaultName, String localHost, int port) {
+        UnsupportedInput.checkOthers(body, FIELDS);
         String status = body.get("Status").text();
         if (!STATUSES.contains(status)) {
             throw new WebException(400, "Status for checks must 'passing', 'warning', 'critical'");
@@ -39,14 +41,14 @@ final class CheckDefinition {
                     body.get("CheckID").textOr(body.get("ID").textOr(defaultId)),
                     body.get("Name").textOr(defaultName),
                     body.get("Notes").text(),
-                    definition(body, localHost),
+                    definition(body, localHost, port),
                     status.isEmpty() ? CheckStatus.CRITICAL : CheckStatus.of(status));
         } catch (IllegalArgumentException e) {
             throw new WebException(400, "Invalid check: " + e.getMessage());
         }
     }
 
-    private static CheckSpec definition(JsonBody body, String localHost) {
+    private static CheckSpec definition(JsonBody body, String localHost, int port) {
         CheckKind kind = kind(body);
         long deregisterAfter = millis(body.get("DeregisterCriticalServiceAfter"));
         CheckSpecBuilder spec = CheckSpec.builder(kind)
@@ -66,7 +68,7 @@ final class CheckDefinition {
         } else {
             spec.tls(body.get(kind + "UseTLS").asBoolean());
         }
-        return spec.target(body.get(kind.text()).text())
+        return spec.target(CheckTarget.completed(kind, body.get(kind.text()).text(), port))
                 .localHost(localHost)
                 .tlsSkipVerify(body.get("TLSSkipVerify").asBoolean())
                 .tlsServerName(body.get("TLSServerName").text())
@@ -84,9 +86,6 @@ final class CheckDefinition {
 
     private static CheckKind kind(JsonBody body) {
         boolean hasTtl = millis(body.get("TTL")) > 0;
-        if (hasTtl && millis(body.get("Interval")) > 0) {
-            throw new IllegalArgumentException("Interval and TTL cannot both be specified");
-        }
         for (CheckKind kind : List.of(CheckKind.HTTP, CheckKind.TCP, CheckKind.GRPC)) {
             if (!hasTtl && !body.get(kind.text()).text().isEmpty()) {
                 return kind;
@@ -95,9 +94,16 @@ final class CheckDefinition {
         if (!hasTtl) {
             throw new IllegalArgumentException("TTL must be > 0 for TTL checks");
         }
+        boolean hasInterval = millis(body.get("Interval")) > 0;
         if (Stream.of("HTTP", "TCP", "GRPC")
                 .anyMatch(field -> !body.get(field).text().isEmpty())) {
-            throw new IllegalArgumentException("Interval must be > 0 for Script, HTTP, or TCP checks");
+            throw new IllegalArgumentException(
+                    hasInterval
+                            ? "Interval and TTL cannot both be specified"
+                            : "Interval must be > 0 for Script, HTTP, or TCP checks");
+        }
+        if (hasInterval) {
+            body.warnings().add("the field 'Interval' of a TTL check was ignored");
         }
         return CheckKind.TTL;
     }

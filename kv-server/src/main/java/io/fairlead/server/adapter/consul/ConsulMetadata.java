@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.ConsulAttributes;
@@ -27,7 +28,10 @@ final class ConsulMetadata {
 
     static ObjectNode meshFields(RegisteredInstance registered) {
         return ConsulAttributes.read(
-                registered, MESH, Json.MAPPER.createObjectNode(), text -> MeshFields.of(new JsonBody(parse(text))));
+                registered,
+                MESH,
+                Json.MAPPER.createObjectNode(),
+                text -> MeshFields.of(new JsonBody(parse(text), new Warnings())));
     }
 
     /** The extra that has a {@link CatalogCheck#description}. */

@@ -57,7 +57,10 @@ public final class ConsulModule implements AdapterModule {
     public void start(AdapterContext context) {
         ConsulRules rules = context.config().clients().consul();
         context.routes().claimWithErrors(ConsulRoutes.ROOT, WebResponse::text);
-        ConsulRouter routes = new ConsulRouter(context.routes(), Datacenter.name(context.options()));
+        ConsulRouter routes = new ConsulRouter(
+                context.routes(),
+                Datacenter.name(context.options()),
+                context.config().adapterOptions().containsKey(Datacenter.OPTION.label()));
         ConsulRoutes consul = new ConsulRoutes(context.registry(), context.replica(), context.worker(), rules);
         consul.addTo(routes);
         consul.startInvalidatingSessions();

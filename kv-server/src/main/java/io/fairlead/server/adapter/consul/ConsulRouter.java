@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsulRouter {
     private final WebRoutes routes;
     private final String datacenter;
+    private final boolean isNamed;
     private final @Nullable Supplier<CompletionStage<?>> consequences;
 
     /** Handles a request that has a JSON body. */
@@ -27,19 +28,22 @@ final class ConsulRouter {
         CompletionStage<WebResponse> handle(WebRequest request, JsonBody body);
     }
 
-    ConsulRouter(WebRoutes table, String datacenter) {
-        this(table.with(ConsulResponses.POLICY), datacenter, null);
+    /** Unless the operator has named the datacenter, the cluster serves whichever name its clients use. */
+    ConsulRouter(WebRoutes table, String datacenter, boolean isNamed) {
+        this(table.with(ConsulResponses.POLICY), datacenter, isNamed, null);
     }
 
-    private ConsulRouter(WebRoutes routes, String datacenter, @Nullable Supplier<CompletionStage<?>> consequences) {
+    private ConsulRouter(
+            WebRoutes routes, String datacenter, boolean isNamed, @Nullable Supplier<CompletionStage<?>> consequences) {
         this.routes = routes;
         this.consequences = consequences;
         this.datacenter = datacenter;
+        this.isNamed = isNamed;
     }
 
     /** Returns a router whose writes are answered only after their consequences have taken effect. */
     ConsulRouter awaiting(Supplier<CompletionStage<?>> newConsequences) {
-        return new ConsulRouter(routes, datacenter, newConsequences);
+        return new ConsulRouter(routes, datacenter, isNamed, newConsequences);
     }
 
     String datacenter() {
@@ -61,8 +65,8 @@ final class ConsulRouter {
             CompletionStage<WebResponse> response;
             try {
                 UnsupportedInput.check(request, refused);
-                requireLocal(path, request.query().find("dc").orElse(""));
-                requireLocal(path, request.query().find("datacenter").orElse(""));
+                requireLocal(request, path, request.query().find("dc").orElse(""));
+                requireLocal(request, path, request.query().find("datacenter").orElse(""));
                 response = handler.handle(request);
                 if (awaited != null) {
                     response = response.thenCompose(done -> awaited.get().thenApply(any -> done));
@@ -78,9 +82,12 @@ final class ConsulRouter {
     /** Like {@link #add}, for a route with a JSON body. A large body is parsed off the event loop. */
     ConsulRouter addJson(String method, String path, JsonHandler handler, String... implemented) {
         WebHandler parsing = request -> {
-            JsonBody body = JsonBody.parse(request.body());
+            JsonBody body = JsonBody.parse(request.body(), request.warnings());
             UnsupportedInput.check(body);
-            requireLocal(path, body.json().isObject() ? body.get("Datacenter").text() : "");
+            requireLocal(
+                    request,
+                    path,
+                    body.json().isObject() ? body.get("Datacenter").text() : "");
             return handler.handle(request, body);
         };
         return add(
@@ -97,10 +104,14 @@ final class ConsulRouter {
     }
 
     /** Consul's agents answer some routes themselves, whichever datacenter a client is configured for. */
-    private void requireLocal(String path, String requested) {
+    private void requireLocal(WebRequest request, String path, String requested) {
         boolean isAnsweredByAgent = path.startsWith("/agent/") || path.equals("/catalog/datacenters");
         if (!requested.isEmpty() && !requested.equals(datacenter) && !isAnsweredByAgent) {
-            throw new WebException(500, "No path to datacenter");
+            if (isNamed) {
+                throw new WebException(500, "No path to datacenter");
+            }
+            request.warnings()
+                    .add("the datacenter '" + requested + "' was taken to be this cluster; set --consul-datacenter");
         }
     }
 }

@@ -42,7 +42,7 @@ public final class ConsulRoutes {
 
     /** Adds the routes, for a datacenter with the default name. */
     public void addTo(WebRoutes table) {
-        addTo(new ConsulRouter(table, Datacenter.DEFAULT));
+        addTo(new ConsulRouter(table, Datacenter.DEFAULT, false));
     }
 
     void addTo(ConsulRouter routes) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.HttpBody;
+import io.fairlead.server.api.http.Warnings;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.Durations;
 import io.fairlead.server.common.Json;
@@ -15,26 +16,34 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A JSON request body, or a value within one. Field names may be written as {@code EnableTagOverride} or
  * {@code enable_tag_override}. A value of the wrong type is an error, unless it is empty.
+ *
+ * @param warnings those of the request
  */
-record JsonBody(JsonNode json) {
+record JsonBody(JsonNode json, Warnings warnings) {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     /** Parses a request body; an empty body yields an empty object. */
-    static JsonBody parse(HttpBody body) {
+    static JsonBody parse(HttpBody body, Warnings warnings) {
         if (body.plain().length == 0) {
-            return new JsonBody(Json.MAPPER.createObjectNode());
+            return new JsonBody(Json.MAPPER.createObjectNode(), warnings);
         }
         try {
-            return new JsonBody(RequestJson.parse(body.plain()));
+            return new JsonBody(RequestJson.parse(body.plain()), warnings);
         } catch (LimitExceededException e) {
             throw new WebException(413, "Request decode failed: " + e.getMessage());
         } catch (IOException e) {
             throw new WebException(400, "Request decode failed: " + e.getMessage());
         }
+    }
+
+    /** A value within this one. */
+    JsonBody child(JsonNode value) {
+        return new JsonBody(value, warnings);
     }
 
     static String normalize(String name) {
@@ -45,15 +54,15 @@ record JsonBody(JsonNode json) {
     JsonBody get(String name) {
         JsonNode exact = require(json.isObject(), "an object").path(name);
         if (!exact.isMissingNode() || !json.isObject()) {
-            return new JsonBody(exact.isNull() ? MissingNode.getInstance() : exact);
+            return child(exact.isNull() ? MissingNode.getInstance() : exact);
         }
         String wanted = normalize(name);
         for (Map.Entry<String, JsonNode> field : json.properties()) {
             if (normalize(field.getKey()).equals(wanted) && !field.getValue().isNull()) {
-                return new JsonBody(field.getValue());
+                return child(field.getValue());
             }
         }
-        return new JsonBody(MissingNode.getInstance());
+        return child(MissingNode.getInstance());
     }
 
     /** Whether a field is there, even if it is null. */
@@ -111,15 +120,15 @@ record JsonBody(JsonNode json) {
     }
 
     List<JsonBody> elements() {
-        return require(json.isArray(), "a list")
-                .valueStream()
-                .map(JsonBody::new)
-                .toList();
+        return require(json.isArray(), "a list").valueStream().map(this::child).toList();
     }
 
     Map<String, String> asStringMap() {
         Map<String, String> texts = new LinkedHashMap<>();
-        asObject().properties().forEach(field -> texts.put(field.getKey(), new JsonBody(field.getValue()).text()));
+        asObject()
+                .properties()
+                .forEach(field ->
+                        texts.put(field.getKey(), child(field.getValue()).text()));
         return texts;
     }
 
@@ -127,7 +136,7 @@ record JsonBody(JsonNode json) {
     Map<String, List<String>> asStringLists() {
         Map<String, List<String>> lists = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> field : asObject().properties()) {
-            JsonBody value = new JsonBody(field.getValue());
+            JsonBody value = child(field.getValue());
             lists.put(field.getKey(), value.json.isTextual() ? List.of(value.text()) : value.asStrings());
         }
         return lists;
@@ -145,5 +154,16 @@ record JsonBody(JsonNode json) {
             throw new WebException(400, "Request decode failed: '" + json + "' is not " + type);
         }
         return json;
+    }
+
+    /** A copy of the object without these fields. */
+    JsonBody without(String... names) {
+        List<String> removed = Stream.of(names).map(JsonBody::normalize).toList();
+        ObjectNode copy = Json.MAPPER.createObjectNode();
+        asObject()
+                .propertyStream()
+                .filter(field -> !removed.contains(normalize(field.getKey())))
+                .forEach(field -> copy.set(field.getKey(), field.getValue()));
+        return child(copy);
     }
 }

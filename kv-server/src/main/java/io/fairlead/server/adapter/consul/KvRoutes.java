@@ -280,7 +280,7 @@ final class KvRoutes {
                 }
                 throw new WebException(400, "each operation of a transaction must have KV, Node, Service or Check");
             }
-            UnsupportedInput.refuseOthers(one.get("KV"), OPERATION_FIELDS);
+            UnsupportedInput.checkOthers(one.get("KV"), OPERATION_FIELDS);
             KvOperation operation = parseOperation(one.get("KV").get("Verb").text(), one.get("KV"));
             if (operation.key().isEmpty() && !operation.isTreeOperation()) {
                 invalid.add(new KvTxnResult.Failure(operations.size(), "Must provide key"));

@@ -40,7 +40,7 @@ final class MeshFields {
         if (!UnsupportedInput.isEmpty(proxy)) {
             json.set("Proxy", proxy(proxy));
         }
-        UnsupportedInput.refuseOthers(service.get("Connect"), CONNECT);
+        UnsupportedInput.checkOthers(service.get("Connect"), CONNECT);
         if (service.get("Connect").get("Native").asBoolean()) {
             json.putObject("Connect").put("Native", true);
         }
@@ -48,11 +48,11 @@ final class MeshFields {
     }
 
     private static ObjectNode proxy(JsonBody body) {
-        UnsupportedInput.refuseOthers(body, PROXY);
+        UnsupportedInput.checkOthers(body, PROXY);
         ObjectNode json = copy(body, PROXY_TEXTS, "LocalServicePort");
         ArrayNode upstreams = Json.MAPPER.createArrayNode();
         for (JsonBody upstream : body.get("Upstreams").elements()) {
-            UnsupportedInput.refuseOthers(upstream, UPSTREAM);
+            UnsupportedInput.checkOthers(upstream, UPSTREAM);
             upstreams.add(copy(upstream, UPSTREAM_TEXTS, "LocalBindPort"));
         }
         return upstreams.isEmpty() ? json : json.set("Upstreams", upstreams);

@@ -35,6 +35,22 @@ record NodeDefinition(
                 body.get(metadataField).asStringMap());
     }
 
+    /** Parses the node of a service. It needs no valid ID, and is named after its address if it has no name. */
+    static NodeDefinition parseFor(ServiceDefinition service, JsonBody body) {
+        JsonBody node = body.without("ID", "Node");
+        String id = body.get("ID").text();
+        if (id.isEmpty() || UUID.matcher(id.toLowerCase(Locale.ROOT)).matches()) {
+            node.asObject().put("ID", id);
+        } else {
+            body.warnings().add("the field 'ID' of the node is not a UUID, and was ignored");
+        }
+        if (body.get("Node").text().isEmpty()) {
+            body.warnings().add("the field 'Node' is missing, so the node is named after its address");
+        }
+        node.asObject().put("Node", body.get("Node").textOr(body.get("Address").textOr(service.address())));
+        return parse(node, "NodeMeta");
+    }
+
     static String nameIn(JsonBody body) {
         String name = body.get("Node").text();
         if (name.isBlank()) {

@@ -29,7 +29,6 @@ record ServiceDefinition(
         Map<String, String> metadata,
         Map<String, String> extras) {
     private static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "[::]");
-    private static final int MAX_WEIGHT = 65_535;
     private static final String FIELDS =
             "ID Name Service Tags Address TaggedAddresses Meta Port Weights EnableTagOverride ";
     private static final Set<String> AGENT_FIELDS = UnsupportedInput.normalized(FIELDS + "Check Checks Token");
@@ -40,7 +39,7 @@ record ServiceDefinition(
 
     /** Parses the body of an agent's registration, apart from its checks. */
     static ServiceDefinition ofAgent(JsonBody body) {
-        UnsupportedInput.refuseOthers(body, AGENT_FIELDS);
+        UnsupportedInput.checkOthers(body, AGENT_FIELDS);
         String name = body.get("Name").textOr(body.get("Service").text());
         if (name.isEmpty()) {
             throw new WebException(400, "Missing service name");
@@ -53,7 +52,7 @@ record ServiceDefinition(
 
     /** Parses the service of a catalog request. Consul reports these errors with status 500. */
     static ServiceDefinition ofCatalog(JsonBody body) {
-        UnsupportedInput.refuseOthers(body, CATALOG_FIELDS);
+        UnsupportedInput.checkOthers(body, CATALOG_FIELDS);
         String name = body.get("Service").textOr(body.get("Name").text());
         if (name.isEmpty()) {
             throw new WebException(500, "Must provide service name with ID");
@@ -73,8 +72,13 @@ record ServiceDefinition(
         extras.put(ConsulAttributes.TAGS, ConsulMetadata.toJson(body.get("Tags").asStrings()));
         ObjectNode addresses = Json.MAPPER.createObjectNode();
         body.get("TaggedAddresses").asObject().properties().forEach(tagged -> {
-            JsonBody address = new JsonBody(tagged.getValue());
-            UnsupportedInput.refuseOthers(address, ADDRESS_FIELDS);
+            JsonBody address = body.child(
+                    tagged.getValue().isTextual()
+                            ? Json.MAPPER
+                                    .createObjectNode()
+                                    .put("Address", tagged.getValue().asText())
+                            : tagged.getValue());
+            UnsupportedInput.checkOthers(address, ADDRESS_FIELDS);
             addresses
                     .putObject(tagged.getKey())
                     .put("Address", address.get("Address").text())
@@ -86,21 +90,19 @@ record ServiceDefinition(
         if (body.get("EnableTagOverride").asBoolean()) {
             extras.put(ConsulMetadata.TAG_OVERRIDE, "true");
         }
-        UnsupportedInput.refuseOthers(body.get("Weights"), WEIGHT_FIELDS);
-        int passing = body.get("Weights").get("Passing").asInt(0);
-        int warning = body.get("Weights").get("Warning").asInt(0);
+        UnsupportedInput.checkOthers(body.get("Weights"), WEIGHT_FIELDS);
+        JsonBody weights = body.get("Weights");
+        int passing = weights.get("Passing").asInt(1);
+        int warning = weights.get("Warning").asInt(0);
         // Go's client sends zeros if no weights are set.
-        boolean hasWeights = passing != 0 || warning != 0;
-        if (hasWeights && (passing < 1 || warning < 0)) {
+        boolean hasWeights = !UnsupportedInput.isEmpty(weights);
+        if (passing < 0 || warning < 0) {
             throw new WebException(
                     400,
                     "Invalid Weights: "
-                            + (passing < 1
+                            + (passing < 0
                                     ? "Passing must be greater than 0"
                                     : "Warning must be greater or equal than 0"));
-        }
-        if (Math.max(passing, warning) > MAX_WEIGHT) {
-            throw new WebException(400, "Invalid Weights: DNS Weight must be between 0 and " + MAX_WEIGHT);
         }
         extras.put(ConsulAttributes.WARNING_WEIGHT, Integer.toString(hasWeights ? warning : 1));
         return new ServiceDefinition(
@@ -125,8 +127,8 @@ record ServiceDefinition(
         List<Check> checks = new ArrayList<>();
         for (int i = 0; i < definitions.size(); i++) {
             String defaultId = "service:" + id + (definitions.size() == 1 ? "" : ":" + (i + 1));
-            Check check =
-                    CheckDefinition.parse(definitions.get(i), defaultId, "Service '" + name + "' check", localHost);
+            Check check = CheckDefinition.parse(
+                    definitions.get(i), defaultId, "Service '" + name + "' check", localHost, port);
             checks.removeIf(earlier -> earlier.id().equals(check.id()));
             checks.add(check);
             RegistryLimits.CHECKS.check(checks.size());

@@ -3,9 +3,11 @@ package io.fairlead.server.adapter.consul;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
+import io.fairlead.server.common.Spelling;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,7 +23,6 @@ final class UnsupportedInput {
             "peer", "/(catalog|health)/.*",
             "sameness-group", "/(catalog|health)/.*",
             "segment", "/agent/members",
-            "wan", "/agent/members",
             "filter", "/(catalog/(node|service)|health/|agent/(services|checks|members)).*",
             "node-meta", "/(catalog/(nodes|service)|health/(service|checks|state)).*",
             "tag", "/(catalog|health)/service/.*");
@@ -30,7 +31,7 @@ final class UnsupportedInput {
 
     /** Fields that no route implements, in the form of {@link JsonBody#normalize}. */
     private static final Set<String> FIELDS = normalized("Namespace Partition PeerName"
-            + " ProxyDestination SocketPath Locality"
+            + " ProxyDestination SocketPath"
             + " Args ScriptArgs Script DockerContainerID AliasNode AliasService H2PING UDP OSService");
 
     /** Fields whose objects have fields of Consul's. The names in other objects, such as {@code Meta}, are the client's. */
@@ -39,6 +40,9 @@ final class UnsupportedInput {
     /** Input for which {@code default} means the same as no value. */
     private static final Set<String> SCOPES =
             normalized("ns Namespace Partition X-Consul-Namespace X-Consul-Partition");
+
+    /** Fields that describe a service or its health. In an object that does not have them, their values would be lost. */
+    private static final Set<String> MISPLACED = normalized("Meta Metadata Tags Check Checks TTL HTTP TCP GRPC");
 
     private UnsupportedInput() {}
 
@@ -77,7 +81,7 @@ final class UnsupportedInput {
                 throw refusal("field", field.getKey());
             }
             if (NESTED.contains(name)) {
-                check(new JsonBody(field.getValue()));
+                check(body.child(field.getValue()));
             }
         }
     }
@@ -91,14 +95,31 @@ final class UnsupportedInput {
         }
     }
 
-    /** Refuses all fields of one object but the {@link #normalized} ones, where Consul rejects unknown fields too. */
+    /** Refuses all fields of one object but the {@link #normalized} ones. */
     static void refuseOthers(JsonBody body, Set<String> implemented) {
+        checkOthers(body, implemented, name -> true);
+    }
+
+    /** Warns of the fields of one object that are not implemented, and refuses those that are misspelled or misplaced. */
+    static void checkOthers(JsonBody body, Set<String> implemented) {
+        checkOthers(
+                body,
+                implemented,
+                name -> MISPLACED.contains(name)
+                        || implemented.stream().anyMatch(known -> Spelling.resembles(name, known) && !body.has(known)));
+    }
+
+    private static void checkOthers(JsonBody body, Set<String> implemented, Predicate<String> isRefused) {
         for (Map.Entry<String, JsonNode> field : body.asObject().properties()) {
-            if (!implemented.contains(JsonBody.normalize(field.getKey()))
-                    && !isUnset(field.getKey(), field.getValue())) {
+            String name = JsonBody.normalize(field.getKey());
+            if (implemented.contains(name) || isUnset(name, field.getValue())) {
+                continue;
+            }
+            if (isRefused.test(name)) {
                 throw new WebException(
                         400, "Request decode failed: unknown or unsupported field \"" + field.getKey() + "\"");
             }
+            body.warnings().add("the field '" + field.getKey() + "' is unknown or not supported, and was ignored");
         }
     }
 

@@ -96,7 +96,8 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         NamingParams.flag(request, "healthy").ifPresent(value -> known.put("healthy", value));
         if (!request.param("weight").isEmpty()) {
             double weight = request.doubleParam("weight");
-            if (!(weight >= 0 && weight <= MAX_WEIGHT)) {
+            // The older routes have always accepted any weight that the registry accepts.
+            if (!(weight >= 0) || (weight > MAX_WEIGHT && request.path().matches("/v3/(admin|console)/.*"))) {
                 throw NacosError.WEIGHT_ERROR.failure(
                         "instance format invalid: The weights range from 0.0 to " + (double) MAX_WEIGHT);
             }

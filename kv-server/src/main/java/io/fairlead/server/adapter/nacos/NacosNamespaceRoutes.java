@@ -29,7 +29,9 @@ record NacosNamespaceRoutes(Replica replica, Registry registry, NamespaceStore n
     /** Nacos reports this number for every namespace. It limits nothing here. */
     private static final int QUOTA = 200;
 
+    /** Version 1 does not apply these patterns, because earlier releases accepted any name there. */
     private static final Pattern VALID_ID = Pattern.compile("[\\w-]{1,128}");
+
     private static final Pattern VALID_NAME = Pattern.compile("[^@#$%^&*]*");
 
     void addTo(NacosHttpApi api) {
@@ -96,11 +98,11 @@ record NacosNamespaceRoutes(Replica replica, Registry registry, NamespaceStore n
         String given = request.param("customNamespaceId", "namespaceId", "namespace");
         String id = given.isEmpty() ? UUID.randomUUID().toString() : given;
         String name = given.isEmpty() ? request.requiredParam("namespaceName") : displayName(request);
-        if (!VALID_ID.matcher(id).matches()) {
+        if (request.version() > 1 && !VALID_ID.matcher(id).matches()) {
             return refuse(
                     request, NacosError.ILLEGAL_NAMESPACE, "namespaceId [" + id + "] mismatch the pattern " + VALID_ID);
         }
-        if (!VALID_NAME.matcher(name).matches()) {
+        if (request.version() > 1 && !VALID_NAME.matcher(name).matches()) {
             return refuseName(request, name);
         }
         CompletionStage<Boolean> created = id.equals(InstanceKey.DEFAULT_NAMESPACE)
@@ -119,7 +121,7 @@ record NacosNamespaceRoutes(Replica replica, Registry registry, NamespaceStore n
         String given = request.param("namespace", "namespaceId", "customNamespaceId");
         String id = given.isEmpty() ? request.requiredParam(isV1 ? "namespace" : "namespaceId") : given;
         String name = displayName(request);
-        if (!VALID_NAME.matcher(name).matches()) {
+        if (request.version() > 1 && !VALID_NAME.matcher(name).matches()) {
             return refuseName(request, name);
         }
         // As in Nacos, the update of a namespace that does not exist succeeds without creating it. V1 has always

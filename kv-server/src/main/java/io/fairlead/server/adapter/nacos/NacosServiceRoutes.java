@@ -47,16 +47,25 @@ record NacosServiceRoutes(Replica replica, NacosCatalog catalog) {
                 .thenCompose(allowed ->
                         NacosAccess.parse(request.longParam("metadata").length(), () -> parse(request, isCreation)))
                 .thenCompose(fields -> catalog.redeclare(request.caller(), name, service -> {
-                    if (isCreation && service.exists()) {
+                    // Scripts for earlier releases repeat these requests. That is harmless if it overwrites no setting.
+                    boolean isStrict = request.version() == 3;
+                    if (isCreation && service.exists() && (isStrict || overwrites(service, fields))) {
                         throw NacosError.SERVICE_ALREADY_EXISTS.failure(
                                 "specified service " + name.groupedName() + " already exists!");
                     }
-                    if (!isCreation && !service.exists()) {
+                    if (!isCreation && !service.exists() && isStrict) {
                         throw notFound(name, request.isConsole() ? 404 : 400);
                     }
                     return service.declared().setAll(fields);
                 }))
                 .thenApply(any -> "ok");
+    }
+
+    private static boolean overwrites(NacosService service, ObjectNode fields) {
+        return (service.protectThreshold() != 0
+                        && service.protectThreshold()
+                                != fields.path("protectThreshold").asDouble())
+                || (!service.metadata().isEmpty() && !service.metadata().equals(fields.path("metadata")));
     }
 
     private static ObjectNode parse(NacosHttpRequest request, boolean isCreation) {
@@ -91,7 +100,7 @@ record NacosServiceRoutes(Replica replica, NacosCatalog catalog) {
                         throw NacosError.SERVICE_DELETE_FAILURE.failure(
                                 "Service " + name.groupedName() + " is not empty: deregister its instances first");
                     }
-                    if (!service.exists() && !hadInstances) {
+                    if (!service.exists() && !hadInstances && request.version() == 3) {
                         throw notFound(name, 400);
                     }
                     return NacosHttpApi.object();

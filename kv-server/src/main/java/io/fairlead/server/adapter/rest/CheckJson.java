@@ -8,6 +8,7 @@ import io.fairlead.server.common.Json;
 import io.fairlead.server.service.registry.Check;
 import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.CheckStatus;
+import io.fairlead.server.service.registry.HealthCheck;
 import io.fairlead.server.service.registry.Instance;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,19 +25,37 @@ final class CheckJson {
     /**
      * The instance with the checks of a request. Those that stand for its field {@code check} are there already.
      *
+     * <p>A response has a summary of {@code checks} in {@code check}. If a client sends both back, the one that it has
+     * changed applies.
+     *
+     * @param isResponse whether the request is a response that is sent back
      * @throws IllegalArgumentException if a check is invalid
      */
-    static Instance withChecks(Instance instance, @Nullable JsonNode json) {
+    static Instance withChecks(
+            Instance instance, @Nullable JsonNode json, boolean isResponse, @Nullable Instance stored) {
         if (json == null || json.isNull()) {
             return instance;
         }
         if (!json.isArray() || !json.valueStream().allMatch(JsonNode::isObject)) {
             throw new IllegalArgumentException("'checks' must be a list of objects");
         }
+        HealthCheck summary = stored == null || stored.check() != null || !isResponse
+                ? null
+                : HealthCheck.summarizing(stored.checks());
+        List<Check> listed = json.valueStream()
+                .filter(one ->
+                        summary != null || instance.findCheck(one.path("id").asText("")) == null)
+                .map(one -> parse((ObjectNode) one))
+                .toList();
+        HealthCheck sent = instance.check();
+        if (sent == null || sent.equals(summary) || (isResponse && sent.equals(HealthCheck.summarizing(listed)))) {
+            return instance.toBuilder().checks(listed).check(null).build();
+        }
         List<Check> checks = new ArrayList<>(instance.checks());
-        json.valueStream()
-                .filter(one -> instance.findCheck(one.path("id").asText("")) == null)
-                .forEach(one -> checks.add(parse((ObjectNode) one)));
+        listed.stream()
+                .filter(one ->
+                        summary == null || HealthCheck.of(one.definition()).isEmpty())
+                .forEach(checks::add);
         return instance.toBuilder().checks(checks).build();
     }
 

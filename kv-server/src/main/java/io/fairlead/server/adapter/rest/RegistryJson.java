@@ -10,6 +10,7 @@ import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.ConsulAttributes;
+import io.fairlead.server.service.registry.HealthCheck;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.RegisteredInstance;
@@ -62,6 +63,10 @@ final class RegistryJson {
         ObjectNode json = Json.MAPPER.valueToTree(instance);
         json.remove("extras");
         json.path("checks").forEach(check -> ((ObjectNode) check).remove("timer"));
+        HealthCheck summary = instance.check() == null ? HealthCheck.summarizing(instance.checks()) : null;
+        if (summary != null) {
+            json.set("check", Json.MAPPER.valueToTree(summary));
+        }
         json.put("effectiveStatus", instance.effectiveStatus().name());
         json.put("protocol", instance.protocol());
         ConsulAttributes.tags(registered)

@@ -12,7 +12,6 @@ import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.Instance;
-import io.fairlead.server.service.registry.InstanceJson;
 import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceStatus;
 import io.fairlead.server.service.registry.LoadBalancingPolicy;
@@ -22,7 +21,6 @@ import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +30,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The routes to register, discover and update instances: {@code /registry/v1/services/...}. */
@@ -41,43 +38,6 @@ public final class RegistryRoutes {
     private static final String SERVICES = ROOT + "/services";
     private static final String SERVICE = SERVICES + "/{service}";
     private static final String INSTANCE = SERVICE + "/instances/{id}";
-
-    /**
-     * The fields accepted in a registration. Response fields are included, so that a client can send back what it read.
-     */
-    private static final List<String> FIELDS = List.of(
-            "host",
-            "port",
-            "securePort",
-            "status",
-            "weight",
-            "zone",
-            "metadata",
-            "ttlSeconds",
-            "check",
-            "checks",
-            "namespace",
-            "group",
-            "service",
-            "id",
-            "override",
-            "overrides",
-            "reported",
-            "healthy",
-            "extras",
-            "registeredMillis",
-            "upMillis",
-            "change",
-            "effectiveStatus",
-            "protocol",
-            "available",
-            "revision");
-
-    /** A URL or HOST:PORT, from which callers could not build an address. An IPv6 address has two colons or more. */
-    private static final Pattern NOT_A_HOST = Pattern.compile("[/\\s]|^[^:]*:[^:]*$|]:");
-
-    /** The TTL of an instance that specifies none. */
-    private static final long DEFAULT_TTL_SECONDS = 30;
 
     private final Registry registry;
     private final PointInTimeParser pointInTime;
@@ -251,27 +211,9 @@ public final class RegistryRoutes {
     }
 
     private CompletionStage<WebResponse> register(WebRequest request, InstanceKey key, ObjectNode json) {
-        RegistryJson.rejectUnknownFields(json, FIELDS);
-        json.remove(InstanceJson.OVERRIDE_FIELDS); // A client may send back what it has read.
-        json.put("namespace", key.namespace())
-                .put("group", key.group())
-                .put("service", request.parameter("service"))
-                .put("id", key.id());
-        if (!json.hasNonNull("ttlSeconds")) {
-            json.put("ttlSeconds", DEFAULT_TTL_SECONDS);
-        }
-        JsonNode checks = json.remove("checks");
-        json.remove("registeredMillis"); // It would mark the checks as probed already.
-        Instance instance = validated(() -> CheckJson.withChecks(
-                InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8)), checks));
-        if (NOT_A_HOST.matcher(instance.host()).find()) {
-            throw new WebException(
-                    400,
-                    "the field 'host' must be an IP address or a host name without a scheme, port or path, not "
-                            + RegistryJson.excerpt(json.path("host")));
-        }
-        return registry.register(request.caller(), instance)
-                .thenApply(registered -> RegistryJson.response(200, RegistryJson.of(registered)));
+        RegistrationJson body = validated(() -> new RegistrationJson(request, key, json));
+        return registry.register(request.caller(), key, stored -> validated(() -> body.toInstance(stored)))
+                .thenApply(registered -> instanceOrNotFound(registered, key));
     }
 
     private CompletionStage<WebResponse> renew(WebRequest request) {

@@ -16,8 +16,8 @@ public final class Datacenter {
             "consul-datacenter",
             ValueType.TEXT,
             DEFAULT,
-            "Name of the datacenter in the Consul API and in .consul DNS names. Requests for another datacenter"
-                    + " fail. Set the same name on all members.");
+            "Name of the datacenter in the Consul API and in .consul DNS names. If it is set, requests for another"
+                    + " datacenter fail. Set the same name on all members.");
 
     private Datacenter() {}
 

@@ -3,8 +3,10 @@ package io.fairlead.server.service.registry;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The short form of a probe of an instance's own address. It stands for one or more {@link Check}s.
@@ -48,6 +50,36 @@ public record HealthCheck(
         intervalSeconds = intervalSeconds <= 0 ? 10 : shortened(intervalSeconds);
         timeoutSeconds = timeoutSeconds <= 0 ? 5 : shortened(timeoutSeconds);
         failures = failures <= 0 ? 3 : failures;
+    }
+
+    /** The short form of those checks that have one; null if none has. */
+    public static @Nullable HealthCheck summarizing(List<Check> checks) {
+        return checks.stream()
+                .flatMap(check -> of(check.definition()).stream())
+                .limit(RegistryLimits.FURTHER_CHECKS.max() + 1)
+                .reduce(HealthCheck::and)
+                .orElse(null);
+    }
+
+    /** The short form of a probe without TLS. It lacks the host, and the details of an HTTP request. */
+    public static Optional<HealthCheck> of(CheckSpec spec) {
+        if (!spec.kind().isProbed() || spec.tls()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(CheckTarget.parse(spec.kind(), spec.target()))
+                    .filter(target -> !target.isHttps())
+                    .map(target -> new HealthCheck(
+                            spec.kind().text(),
+                            target.port(),
+                            target.path(),
+                            (int) LegacyChecks.seconds(spec.intervalMillis()),
+                            (int) LegacyChecks.seconds(spec.timeoutMillis()),
+                            Math.max(1, spec.failuresBeforeCritical()),
+                            LegacyChecks.seconds(spec.deregisterAfterMillis())));
+        } catch (IllegalArgumentException storedByAnEarlierRelease) {
+            return Optional.empty();
+        }
     }
 
     private static int shortened(int seconds) {

@@ -155,7 +155,8 @@ final class LegacyChecks {
             Definition definition = toDefinition(check);
             definitions.add(definition);
             if (check.kind().isProbed()) {
-                probes = probes == null ? toField(definition) : probes.and(toField(definition));
+                HealthCheck field = HealthCheck.of(check.definition()).orElseThrow();
+                probes = probes == null ? field : probes.and(field);
                 continue;
             }
             if (check.status() != CheckStatus.PASSING && !check.expired()) {
@@ -200,17 +201,5 @@ final class LegacyChecks {
                 seconds(spec.deregisterAfterMillis()),
                 Math.max(1, spec.failuresBeforeCritical()),
                 false);
-    }
-
-    private static HealthCheck toField(Definition definition) {
-        CheckTarget target = CheckTarget.parse(CheckKind.of(definition.kind), definition.target);
-        return new HealthCheck(
-                definition.kind,
-                target.port(),
-                target.path(),
-                (int) definition.intervalSeconds,
-                (int) definition.timeoutSeconds,
-                definition.failures,
-                definition.leaveSeconds);
     }
 }

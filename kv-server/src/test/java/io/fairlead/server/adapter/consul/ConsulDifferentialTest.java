@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * IntendedDifference}s. {@code -Dconsul.seeds=100} runs more sequences, and {@code -Dconsul.seed=N} sets the first.
  */
 @Tag("extended")
-@KvCluster
+@KvCluster(options = "--consul-datacenter=dc1")
 class ConsulDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("consul.seed", 1);
     private static final int SEEDS = Integer.getInteger("consul.seeds", 5);

@@ -42,11 +42,8 @@ class ConsulInputTest {
 
     @Test
     void unsupported_input_is_named_in_the_error() {
-        assertRefused(consul.http().send("GET", "/v1/agent/members?wan=1"), 400, "\"wan\"");
-        assertRefused(put("agent/service/register", "{'Name':'a','Kind':'mesh-gateway'}"), 400, "\"Kind\"");
         assertRefused(consul.get("a?ns=team"), 400, "\"ns\"");
         assertRefused(consul.http().send("GET", "/v1/health/service/a?peer=p"), 400, "\"peer\"");
-        assertRefused(put("agent/service/register", "{'Name':'a','connect':{'sidecar_service':{}}}"), 400, "connect");
         assertRefused(put("agent/service/register", "{'Name':'a','Checks':[{'Args':['x']}]}"), 400, "\"Args\"");
         assertRefused(put("txn", "[{'KV':{'Verb':'get','Key':'a','Partition':'p'}}]"), 400, "\"Partition\"");
         assertRefused(put("txn", "[{'Session':{'Verb':'delete'}}]"), 400, "\"Session\"");
@@ -78,7 +75,6 @@ class ConsulInputTest {
         assertRefused(put("catalog/register", "{" + node + ",'Service':{'Service':'a','Prot':1}}"), 400, "\"Prot\"");
         assertRefused(put("catalog/register", "{" + node + ",'Check':{'Name':'a','TTL':'1s'}}"), 400, "\"TTL\"");
         assertRefused(put("agent/service/register", "{'Name':'a','Weights':{'Pasing':3}}"), 400, "\"Pasing\"");
-        assertRefused(put("agent/check/update/a", "{'Status':'passing','Note':'a'}"), 400, "\"Note\"");
         assertRefused(put("txn", "[{'KV':{'Verb':'set','Key':'a','Valu':'YQ=='}}]"), 400, "\"Valu\"");
         assertThat(ok(consul.http().send("GET", "/v1/catalog/node/typo")).has("Node"))
                 .isTrue();

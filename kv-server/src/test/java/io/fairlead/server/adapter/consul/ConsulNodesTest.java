@@ -77,7 +77,7 @@ class ConsulNodesTest {
         assertThat(put("10.1.0.9", "agent/check/pass/service:web", "").status()).isEqualTo(404);
 
         change("10.1.0.0, 10.9.0.1", "agent/service/deregister/web", "");
-        change("10.1.0.0", "agent/service/deregister/web", "");
+        assertThat(put("10.1.0.0", "agent/service/deregister/web", "").status()).isEqualTo(404);
         register("10.1.0.2", "{'Name':'web','Port':2}");
         assertThat(values("catalog/service/web", "/Node")).containsExactly("10.1.0.1", "10.1.0.2");
         assertThat(get("10.1.0.2", "agent/services").at("/web/Port").asInt()).isEqualTo(2);

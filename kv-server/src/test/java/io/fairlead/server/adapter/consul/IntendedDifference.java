@@ -63,6 +63,12 @@ record IntendedDifference(String reason, String request, String where, String co
                     "(500 )?.*(Unknown|does not|No service registered).*",
                     "(404 )?(Unknown (check|service) ID|ServiceID .* does not exist).*"),
             new IntendedDifference(
+                    "Later versions of Consul also respond with 404 when an unknown ID is deregistered.",
+                    "PUT agent/(service|check)/deregister/.*",
+                    "/status",
+                    "200 .*",
+                    "404 Unknown (check|service) ID.*"),
+            new IntendedDifference(
                     "A service or node is one record with its checks, so the index of either also moves with the other.",
                     "GET (catalog/(node|nodes|node-services)|health/(node|checks|state))\\b.*",
                     "/index",

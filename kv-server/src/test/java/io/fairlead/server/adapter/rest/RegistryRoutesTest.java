@@ -184,9 +184,8 @@ class RegistryRoutesTest {
                 "{'host':'h','status':'WELL'}             | 'status' must be one of [UP, STARTING",
                 "{'host':'h','metadata':'x'}              | 'metadata' must be an object",
                 "{'host':'h','metadata':{'a':{'b':1}}}    | 'metadata.a' must be a string",
-                "{'host':'http://10.0.0.1'}               | without a scheme, port or path",
-                "{'host':'10.0.0.1:8080'}                 | without a scheme, port or path",
-                "{'host':'[::1]:8080'}                    | without a scheme, port or path",
+                "{'host':'http://10.0.0.1/a'}             | must be an IP address or a host name",
+                "{'host':'10.0.0.1:8080','port':80}       | has the port 8080, but 'port' is 80",
                 "{'host':null}                            | the instance host is missing",
                 "{'host':'h'} {}                          | not valid JSON",
             })
