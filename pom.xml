@@ -42,7 +42,8 @@
     <excludedGroups>extended</excludedGroups>                   <!-- the profile of that name runs them -->
     <api.except/>
     <api.exposed/>
-    <api.isNew>${japicmp.skip}</api.isNew>                      <!-- whether the first release did not have the module -->
+    <api.notIn4c4a150>${japicmp.skip}</api.notIn4c4a150>        <!-- whether the second release did not have the module -->
+    <api.isNew>${api.notIn4c4a150}</api.isNew>                  <!-- whether the first release did not have the module -->
     <japicmp.skip>false</japicmp.skip>
     <released.version>0.1.0-SNAPSHOT</released.version>
     <maven.compiler.release>17</maven.compiler.release>
@@ -432,7 +433,17 @@
                 <phase>package</phase>
                 <goals><goal>cmp</goal></goals>
                 <configuration>
+                  <skip>${api.notIn4c4a150}</skip>
                   <oldVersion><file><path>${releases}-4c4a150/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
+                  <parameter><includes>${api}${api.exposed}</includes></parameter>
+                </configuration>
+              </execution>
+              <execution>
+                <id>api-of-61e5d5b5</id>
+                <phase>package</phase>
+                <goals><goal>cmp</goal></goals>
+                <configuration>
+                  <oldVersion><file><path>${releases}-61e5d5b5/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
                   <parameter><includes>${api}${api.exposed}</includes></parameter>
                 </configuration>
               </execution>

@@ -15,7 +15,7 @@
 
   <properties>
     <api>io.fairlead.client</api>
-    <japicmp.skip>true</japicmp.skip>                           <!-- no release has this module -->
+    <api.notIn4c4a150>true</api.notIn4c4a150>
   </properties>
 
   <dependencies>
