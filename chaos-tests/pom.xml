@@ -40,6 +40,7 @@
     <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope><optional>true</optional></dependency>
 
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -34,7 +34,7 @@ public final class Member {
     private int advertisedPort = peerPort;
     private int zooKeeperPort;
     private String initialCluster = "";
-    private String initialState = "new";
+    private boolean joins;
     private Program program;
     private volatile @Nullable Process process;
     private @Nullable Volume volume;
@@ -158,7 +158,7 @@ public final class Member {
 
     /** Says that it joins its cluster when it starts without data. */
     public synchronized void joins() {
-        initialState = "existing";
+        joins = true;
     }
 
     /** Starts it, unless it runs. */
@@ -171,7 +171,10 @@ public final class Member {
         command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
         command.addAll(List.of("--listen-peer-urls", url(peerPort)));
         command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
-        command.addAll(List.of("--initial-cluster-state", initialState, "--initial-cluster", initialCluster));
+        command.addAll(List.of("--initial-cluster", initialCluster));
+        if (joins) {
+            command.add("--initial-cluster-state=existing");
+        }
         command.addAll(options);
         noteCollapse();
         mayEnd = isDamaged;

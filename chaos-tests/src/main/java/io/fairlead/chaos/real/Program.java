@@ -58,6 +58,11 @@ public record Program(List<String> command) {
     }
 
     private static Program java(String classPath) {
+        return jvm(classPath).with(MAIN);
+    }
+
+    /** A JVM that starts quickly. The caller adds the main class. */
+    static Program jvm(String classPath) {
         return new Program(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -66,7 +71,6 @@ public record Program(List<String> command) {
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote", // a good part of each start
                 "-cp",
-                classPath,
-                MAIN));
+                classPath));
     }
 }

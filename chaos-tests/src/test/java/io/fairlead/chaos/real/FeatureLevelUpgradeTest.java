@@ -2,9 +2,9 @@ package io.fairlead.chaos.real;
 
 import static io.fairlead.chaos.real.UpgradeLoad.ok;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fairlead.kv.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +14,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A rolling upgrade from feature level 1, commit 4c4a150, under registry, config and ZooKeeper load. */
+/** A rolling upgrade from each earlier feature level, with a rollback, under registry, config and ZooKeeper load. */
 @Tag("extended")
 class FeatureLevelUpgradeTest {
-    /** Where CI puts the classes of that release. */
-    private static final Path RELEASED = Path.of(System.getProperty("released.level1", "target/released-4c4a150"));
-
     /** A slow start of another member must not cause elections, which would fail the requests that have to succeed. */
     private static final String[] TIMEOUTS = {"--election-timeout=3000", "--heartbeat-interval=200"};
 
@@ -35,12 +33,11 @@ class FeatureLevelUpgradeTest {
             "{'Name':'web','ID':'web-1','Address':'192.0.2.2','Check':{'TTL':'1h'}}";
     private static final String PASSING = "/v1/health/service/web?passing&consistent";
 
-    @Test
-    void the_cluster_serves_everything_at_each_step_and_raises_its_level_after_the_last(@TempDir Path directory)
-            throws Exception {
-        assumeTrue(
-                Files.isDirectory(RELEASED), () -> RELEASED + " is missing: .ci/fixtures builds it from the history");
-        Program old = Program.ofBuild(RELEASED).with(TIMEOUTS);
+    @ParameterizedTest
+    @EnumSource
+    void the_cluster_serves_everything_at_each_step_and_raises_its_level_after_the_last(
+            Release release, @TempDir Path directory) throws Exception {
+        Program old = Program.ofBuild(release.jars()).with(TIMEOUTS);
         Program current = Program.ofThisBuild().with(TIMEOUTS);
         try (Cluster cluster = new Cluster(directory, new Plan(3, old, current, 1, 1, Duration.ZERO, 1))) {
             List<Member> members = cluster.members();
@@ -60,11 +57,11 @@ class FeatureLevelUpgradeTest {
                 // Each member has now run the new release at some time, but never all at once.
                 restart(cluster, load, members.get(0), old);
                 restart(cluster, load, members.get(2), current);
-                assertThat(level(members.get(2))).isEqualTo(1);
+                assertThat(level(members.get(2))).isEqualTo(release.level);
 
                 restart(cluster, load, members.get(0), current);
                 for (Member member : members) {
-                    Awaitility.await().atMost(TIMEOUT).until(() -> level(member) == 2);
+                    Awaitility.await().atMost(TIMEOUT).until(() -> level(member) == FeatureLevel.SUPPORTED);
                 }
                 useEverything(members.get(1), members.get(0));
                 load.stopAndVerify();
@@ -124,12 +121,7 @@ class FeatureLevelUpgradeTest {
     }
 
     private static int level(Member member) throws Exception {
-        return ok(member, "GET", "/metrics", "")
-                .lines()
-                .filter(line -> line.startsWith("fairlead_cluster_feature_level "))
-                .mapToInt(line -> (int) Double.parseDouble(line.substring(line.indexOf(' '))))
-                .findFirst()
-                .orElseThrow();
+        return Requests.metric(member, "fairlead_cluster_feature_level");
     }
 
     /** These cover leases and the feature level too, which the hash of keys does not. */
@@ -149,6 +141,7 @@ class FeatureLevelUpgradeTest {
         member.runs(old);
         member.start();
         Awaitility.await().atMost(TIMEOUT).until(() -> !member.isRunning());
-        assertThat(Files.readString(member.log())).contains("the data directory has format 3");
+        assertThat(Files.readString(member.log()))
+                .containsAnyOf("the data directory has format", "is not supported by this release");
     }
 }

@@ -1,0 +1,128 @@
+package io.fairlead.chaos.real;
+
+import static io.fairlead.chaos.real.Requests.ANONYMOUS;
+import static io.fairlead.chaos.real.Requests.await;
+import static io.fairlead.chaos.real.Requests.call;
+import static io.fairlead.chaos.real.Requests.json;
+import static io.fairlead.chaos.real.Requests.metric;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The processes of a cluster with TLS. Unlike in {@link Cluster}, the list of members changes. */
+final class Installation {
+    final Path directory;
+    final Tls tls;
+    final List<Member> members = new ArrayList<>();
+
+    /** What members run from their next start on. */
+    Build build;
+
+    String clusterToken = "etcd-cluster";
+
+    private final String[] options;
+    private final Map<Member, Integer> dnsPorts = new HashMap<>(); // also of former members
+
+    Installation(Path directory, Build build, List<String> options) throws IOException, InterruptedException {
+        this.directory = directory;
+        this.tls = Tls.create(directory);
+        this.build = build;
+        this.options = options.toArray(String[]::new);
+    }
+
+    /** Adds a member to the list, without telling the cluster. */
+    Member newMember() {
+        Member member =
+                new Member("n" + (dnsPorts.size() + 1), directory, build.program(Build.KV_SERVER), Optional.of(tls));
+        var unused = member.serveZooKeeper();
+        dnsPorts.put(member, FreePort.next());
+        members.add(member);
+        return member;
+    }
+
+    int dnsPort(Member member) {
+        return Objects.requireNonNull(dnsPorts.get(member));
+    }
+
+    String initialCluster() {
+        return members.stream().map(member -> member + "=" + member.peerUrl()).collect(Collectors.joining(","));
+    }
+
+    List<Member> running() {
+        return members.stream().filter(Member::isRunning).toList();
+    }
+
+    List<Member> except(Member member) {
+        return members.stream().filter(other -> other != member).toList();
+    }
+
+    /** The command line is the same for a first start, a lost disk and an added member. */
+    void launch(Member member, String mainClass, String... flags) throws IOException {
+        member.runs(build.program(mainClass)
+                .with("--enable-v2", "--dns-port=" + dnsPort(member), "--dns-user=root", "--bcrypt-cost=4")
+                .with("--initial-cluster-token=" + clusterToken)
+                .with(options)
+                .with(flags));
+        member.belongsTo(initialCluster());
+        member.start();
+    }
+
+    /** Starts those of the given members that are down, and waits until all are ready. */
+    void start(List<Member> some) throws IOException, InterruptedException {
+        for (Member member : some) {
+            launch(member, Build.KV_SERVER);
+        }
+        for (Member member : some) {
+            call(member, ANONYMOUS, "GET /readyz");
+            await("the repair of " + member).until(() -> metric(member, "fairlead_raft_in_repair") == 0);
+        }
+    }
+
+    void killAll() throws InterruptedException {
+        for (Member member : dnsPorts.keySet()) {
+            member.kill();
+        }
+    }
+
+    /** Asserts that the running members have equal stores, the expected member list and no alarm. */
+    void assertAgreement() {
+        // The store hash is that of the corruption check. It has no revision, so members may differ for a moment.
+        await("agreement").untilAsserted(() -> {
+            Set<String> states = new HashSet<>();
+            for (Member member : running()) {
+                var store = json(member, "POST /v3/maintenance/hash {}");
+                var keys = json(member, "POST /v3/maintenance/hashkv {}");
+                states.add("cluster %s, store hash %s, key hash %s"
+                        .formatted(
+                                store.requiredAt("/header/cluster_id"), store.required("hash"), keys.required("hash")));
+                assertThat(alarms(member)).as("alarms at %s", member).isEmpty();
+                assertThat(isListedBy(member))
+                        .as("%s lists %s", member, members)
+                        .isTrue();
+            }
+            assertThat(states).hasSize(1);
+        });
+    }
+
+    /** Whether a member's list has exactly the members of this installation. */
+    boolean isListedBy(Member member) throws IOException, InterruptedException {
+        return json(member, "POST /v3/cluster/member/list {'linearizable':true}").findValues("peerURLs").stream()
+                .map(urls -> urls.path(0).asText())
+                .collect(Collectors.toSet())
+                .equals(members.stream().map(Member::peerUrl).collect(Collectors.toSet()));
+    }
+
+    static List<String> alarms(Member member) throws IOException, InterruptedException {
+        return json(member, "POST /v3/maintenance/alarm {}").findValuesAsText("alarm");
+    }
+}

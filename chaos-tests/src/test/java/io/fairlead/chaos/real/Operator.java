@@ -1,0 +1,327 @@
+package io.fairlead.chaos.real;
+
+import static io.fairlead.chaos.real.Requests.ANONYMOUS;
+import static io.fairlead.chaos.real.Requests.await;
+import static io.fairlead.chaos.real.Requests.call;
+import static io.fairlead.chaos.real.Requests.json;
+import static io.fairlead.chaos.real.Requests.metric;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.fairlead.chaos.real.Applications.Batch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/** Carries out the procedures in {@code docs/operations}, with the tools that they name. */
+final class Operator {
+    private static final int SIZE = 3;
+
+    private record Backup(String file, List<Batch> batches) {}
+
+    private final Installation cluster;
+    private final Applications applications;
+    private final Build tested;
+    private final SplittableRandom random;
+    private final List<Backup> backups = new ArrayList<>();
+
+    Operator(Installation cluster, Applications applications, Build tested, long seed) {
+        this.cluster = cluster;
+        this.applications = applications;
+        this.tested = tested;
+        this.random = new SplittableRandom(seed).split();
+    }
+
+    /** Carries out a step, and checks the cluster. */
+    void perform(Step step) throws Exception {
+        switch (step) {
+            case START, START_4C4A150 -> {
+                bootstrap();
+                applications.registerProbedService(any());
+            }
+            case START_61E5D5B5 -> bootstrap(); // It does not probe services on a member's host.
+            case UPGRADE -> upgrade();
+            case UPGRADE_DIVERGED, UPGRADE_WITH_ALARM -> upgradeDiverged(step == Step.UPGRADE_WITH_ALARM);
+            case BACKUP -> tested.run(Build.KV_BACKUP, "verify", backUp().file());
+            case BACKUP_OF_WIPED_MEMBER -> backUpWipedMember();
+            case STALLED_BACKUP -> StalledDownload.assertWritesContinue(any(), cluster.tls);
+            case RESTORE -> restore(backUp());
+            case RESTORE_OLDEST -> restore(backups.get(0));
+            case RESTORE_REVISION -> restoreRevision();
+            case RESTORE_ALL -> restoreAll(backUp());
+            case RESTORE_EACH -> restoreEach(backUp());
+            case RESTORE_WITH_MEMBER_MISSING -> restoreWithMemberMissing();
+            case ADD -> growTo(cluster.members.size() + 1);
+            case REMOVE -> remove();
+            case REPLACE -> replace();
+            case LOSE_DISK -> loseDisk();
+            case FORCE_WITH_TOOL, FORCE_WITH_FLAG -> forceNewCluster(step == Step.FORCE_WITH_TOOL);
+        }
+        cluster.start(cluster.members);
+        for (Member member : cluster.members) {
+            int supported = metric(member, "fairlead_supported_feature_level");
+            await("feature level " + supported + " at " + member)
+                    .until(() -> metric(member, "fairlead_cluster_feature_level") == supported);
+        }
+        check();
+        assertThat(cluster.running()).isEqualTo(cluster.members);
+    }
+
+    private void check() throws Exception {
+        applications.write(any());
+        cluster.assertAgreement();
+        applications.verify();
+    }
+
+    private Member any() {
+        List<Member> running = cluster.running();
+        return running.get(random.nextInt(running.size()));
+    }
+
+    private void bootstrap() throws Exception {
+        provideMachines();
+        cluster.start(cluster.members);
+        Applications.enableAuthentication(any());
+        for (Member member : cluster.members) {
+            call(member, ANONYMOUS, "GET /readyz"); // a linearizable read, after which it accepts logins
+        }
+    }
+
+    private void provideMachines() {
+        while (cluster.members.size() < SIZE) {
+            cluster.newMember();
+        }
+    }
+
+    private void upgrade() throws Exception {
+        cluster.build = tested;
+        for (Member member : cluster.members) {
+            member.stop();
+            cluster.start(List.of(member));
+            applications.verify();
+        }
+    }
+
+    /** 61e5d5b5 gives each member that it restores separately a token key of its own. */
+    private void upgradeDiverged(boolean hasAlarm) throws Exception {
+        restoreEach(backUp());
+        if (hasAlarm) {
+            for (Member member : cluster.members) {
+                cluster.launch(member, Build.KV_SERVER, "--corrupt-check-time=3s");
+            }
+            Member member = any();
+            await("the alarm").until(() -> Installation.alarms(member).contains("CORRUPT"));
+        } else {
+            cluster.start(cluster.members);
+            applications.write(any());
+        }
+        cluster.build = tested;
+        for (Member member : cluster.members) {
+            member.stop();
+            cluster.launch(member, Build.KV_SERVER);
+            call(member, ANONYMOUS, "GET /readyz?exclude=data_corruption");
+        }
+    }
+
+    private Backup backUp() throws Exception {
+        String file = cluster.directory.resolve(backups.size() + ".db").toString();
+        Member member = any();
+        String[] save = {"--user=root:root", "snapshot", "save", file};
+        boolean withKvctl = random.nextInt(3) == 0;
+        await("a backup").ignoreExceptionsMatching(Operator::isTemporary).untilAsserted(() -> {
+            if (withKvctl) {
+                kvctl(member, save);
+            } else {
+                etcdctl(member, save);
+            }
+        });
+        Backup backup = new Backup(file, applications.acknowledged());
+        backups.add(backup);
+        return backup;
+    }
+
+    private void backUpWipedMember() throws Exception {
+        growTo(SIZE);
+        Member member = any();
+        cluster.killAll();
+        member.wipe();
+        cluster.launch(member, Build.KV_SERVER);
+        call(member, ANONYMOUS, "GET /version");
+        Path file = cluster.directory.resolve("empty.db");
+        assertThatIOException()
+                .as("a backup of %s, which has no data", member)
+                .isThrownBy(() -> etcdctl(member, "snapshot", "save", file.toString()))
+                .withMessageContaining("Unavailable");
+        assertThat(file).doesNotExist();
+        assertThat(member.isRunning()).as("%s waits for its peers", member).isTrue();
+    }
+
+    private void restore(Backup backup, String... flags) throws Exception {
+        loseEverythingBut(backup);
+        runRestore(
+                Build.KV_BACKUP,
+                concat(flags, "restore", backup.file(), restored().toString()));
+        distribute();
+    }
+
+    private void restoreRevision() throws Exception {
+        List<Batch> kept = applications.acknowledged();
+        var revision = json(any(), "POST /v3/kv/range {'key':'eA=='}").requiredAt("/header/revision");
+        applications.write(any());
+        restore(new Backup(backUp().file(), kept), "--revision=" + revision.asText());
+    }
+
+    private void restoreAll(Backup backup) throws Exception {
+        loseEverythingBut(backup);
+        runRestore(Build.KVCTL, "snapshot", "restore", backup.file(), "--all=" + restored());
+        distribute();
+    }
+
+    private void restoreEach(Backup backup) throws Exception {
+        loseEverythingBut(backup);
+        cluster.clusterToken = "restore-" + backups.size();
+        for (Member member : cluster.members) {
+            runRestore(
+                    Build.KVCTL,
+                    "snapshot",
+                    "restore",
+                    backup.file(),
+                    "--name=" + member,
+                    "--data-dir=" + member.data());
+        }
+    }
+
+    private void restoreWithMemberMissing() throws Exception {
+        Member missing = any();
+        restore(backUp());
+        cluster.start(cluster.except(missing));
+        check();
+    }
+
+    private void loseEverythingBut(Backup backup) throws Exception {
+        cluster.killAll();
+        provideMachines();
+        for (Member member : cluster.members) {
+            member.wipe();
+            Files.createDirectories(cluster.directory.resolve(member.name()));
+        }
+        applications.rewindTo(backup.batches());
+    }
+
+    private void runRestore(String tool, String... arguments) throws Exception {
+        String[] flags = {
+            "--initial-cluster=" + cluster.initialCluster(), "--initial-cluster-token=" + cluster.clusterToken
+        };
+        cluster.build.run(tool, concat(flags, arguments));
+    }
+
+    private Path restored() {
+        return cluster.directory.resolve("restored");
+    }
+
+    private void distribute() throws IOException {
+        for (Member member : cluster.members) {
+            Files.move(restored().resolve(member.name()), member.data());
+        }
+        Directories.delete(restored());
+    }
+
+    private void growTo(int size) throws Exception {
+        while (cluster.members.size() < size) {
+            Member added = cluster.newMember();
+            changeMembers("add", added.name(), "--peer-urls=" + added.peerUrl());
+            cluster.start(List.of(added));
+        }
+    }
+
+    private void remove() throws Exception {
+        growTo(SIZE);
+        Member removed = any();
+        cluster.members.remove(removed);
+        changeMembers("remove", removed.name());
+        await("the exit of " + removed).until(() -> !removed.isRunning());
+    }
+
+    private void replace() throws Exception {
+        Member failed = loseDisk();
+        cluster.members.remove(failed);
+        Member added = cluster.newMember();
+        changeMembers("replace", failed.name(), added.name(), "--peer-urls=" + added.peerUrl());
+    }
+
+    private Member loseDisk() throws Exception {
+        growTo(SIZE);
+        Member member = any();
+        member.kill();
+        member.wipe();
+        applications.write(any());
+        return member;
+    }
+
+    /** No write may be lost, because the survivor has served all of them. */
+    private void forceNewCluster(boolean withTool) throws Exception {
+        Member survivor = any();
+        List<String> lost = new ArrayList<>();
+        for (Member member : cluster.except(survivor)) {
+            var id = json(member, "POST /v3/maintenance/status {}").requiredAt("/header/member_id");
+            lost.add(Long.toHexString(Long.parseUnsignedLong(id.asText())));
+        }
+        cluster.killAll();
+        if (withTool) {
+            tested.run(
+                    Build.FORCE_NEW_CLUSTER, survivor.data().toString(), "--lost=" + String.join(",", lost), "--yes");
+        } else {
+            cluster.launch(survivor, Build.ETCD, "--force-new-cluster");
+            call(survivor, ANONYMOUS, "GET /readyz");
+            survivor.stop();
+        }
+        cluster.start(List.of(survivor)); // with its usual flags, which still list the lost members
+        cluster.members.retainAll(List.of(survivor));
+        check();
+        growTo(SIZE);
+    }
+
+    /** Runs {@code kvctl member} until the cluster has the members of the installation. */
+    private void changeMembers(String... arguments) {
+        Member member = any();
+        await("member " + arguments[0])
+                .ignoreExceptionsMatching(Operator::isTemporary)
+                .untilAsserted(() -> {
+                    if (!cluster.isListedBy(member)) {
+                        kvctl(member, concat(arguments, "--user=root:root", "member"));
+                    }
+                });
+    }
+
+    /** Whether a tool failed because of an election, which a busy machine causes at any time. */
+    private static boolean isTemporary(Throwable failure) {
+        return failure instanceof IOException
+                && failure.toString().matches("(?s).*(no leader|leader changed|timed out|unhealthy cluster).*");
+    }
+
+    private void kvctl(Member member, String... arguments) throws IOException, InterruptedException {
+        tested.run(Build.KVCTL, concat(connection(member), arguments));
+    }
+
+    /** Unlike kvctl, it also sends its request to a member without a leader. */
+    private void etcdctl(Member member, String... arguments) throws IOException, InterruptedException {
+        Shell.run(concat(connection(member), concat(arguments, "etcdctl")));
+    }
+
+    private String[] connection(Member member) {
+        return new String[] {
+            "--endpoints=" + member.clientUrl(),
+            "--cacert=" + cluster.tls.certificate(),
+            "--dial-timeout=30s",
+            "--command-timeout=30s"
+        };
+    }
+
+    private static String[] concat(String[] last, String... first) {
+        return Stream.concat(Stream.of(first), Stream.of(last)).toArray(String[]::new);
+    }
+}

@@ -1,0 +1,94 @@
+package io.fairlead.chaos.real;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Random sequences of the manual's procedures on real processes. CONTRIBUTING.md lists the system properties. */
+@Tag("extended")
+class ProceduresTest {
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final String HOST = System.getProperty("procedures.host", LOOPBACK);
+
+    private final Map<Optional<Path>, Build> builds = new HashMap<>();
+
+    @TestFactory
+    Stream<DynamicTest> members_agree_and_keep_data_and_credentials_after_each_step(@TempDir Path scratch) {
+        assumeTrue(Shell.lacks("openssl", "etcdctl").isEmpty(), "openssl or etcdctl is not installed");
+        return Stream.of(System.getProperty("procedures.seeds", "7").split(",", -1))
+                .map(range -> range.split("-", -1))
+                .flatMapToLong(
+                        ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
+                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(seed, scratch)));
+    }
+
+    private void run(long seed, Path scratch) throws Exception {
+        List<Step> steps = Optional.ofNullable(System.getProperty("procedures.steps"))
+                .map(names -> Stream.of(names.split(",", -1)).map(Step::valueOf).toList())
+                .orElseGet(() -> Step.sequence(seed));
+        Build tested = build(
+                Optional.ofNullable(System.getProperty("procedures.build")).map(Path::of), scratch);
+        Build first = switch (steps.get(0)) {
+            case START_4C4A150 -> build(Optional.of(Release.LEVEL_1.jars()), scratch);
+            case START_61E5D5B5 -> build(Optional.of(Release.LEVEL_2.jars()), scratch);
+            default -> tested;
+        };
+        Path directory = Files.createTempDirectory("procedures-" + seed + "-");
+        Installation cluster = new Installation(directory, first, options(steps));
+        int done = 0;
+        try (Applications applications = new Applications(cluster, HOST)) {
+            Operator operator = new Operator(cluster, applications, tested, seed);
+            for (Step step : steps) {
+                long start = System.nanoTime();
+                operator.perform(step);
+                done++;
+                long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+                System.out.printf(
+                        "seed %d, step %d of %d: %s passed in %d s%n", seed, done, steps.size(), step, seconds);
+            }
+        } catch (Exception | AssertionError e) {
+            String message = "seed %d failed in step %d of %s, with logs in %s: %s"
+                    .formatted(seed, done + 1, steps, directory, e);
+            System.out.println(message); // Many seeds may follow.
+            throw new AssertionError(message, e);
+        } finally {
+            cluster.killAll();
+        }
+        Directories.delete(directory);
+    }
+
+    private static List<String> options(List<Step> steps) {
+        List<String> options = new ArrayList<>();
+        if (HOST.equals(LOOPBACK)) {
+            options.add("--registry-check-allow=" + LOOPBACK);
+        }
+        if (steps.contains(Step.STALLED_BACKUP)) {
+            options.add("--quota-backend-bytes=" + StalledDownload.QUOTA_BYTES);
+        }
+        return options;
+    }
+
+    private Build build(Optional<Path> jars, Path scratch) throws IOException, InterruptedException {
+        Build build = builds.get(jars);
+        if (build == null) {
+            build = new Build(jars, scratch.resolve("build" + builds.size()));
+            builds.put(jars, build);
+        }
+        build.archiveClasses();
+        return build;
+    }
+}

@@ -1,0 +1,27 @@
+package io.fairlead.chaos.real;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The releases that have the registry, by feature level. */
+enum Release {
+    LEVEL_1(1, "4c4a150"),
+    LEVEL_2(2, "61e5d5b5");
+
+    final int level;
+    private final String commit;
+
+    Release(int level, String commit) {
+        this.level = level;
+        this.commit = commit;
+    }
+
+    /** The directory with its jars. Skips the test if it is missing. */
+    Path jars() {
+        Path jars = Path.of(System.getProperty("released.level" + level, "target/released-" + commit));
+        assumeTrue(Files.isDirectory(jars), () -> jars + " is missing: .ci/fixtures builds it from the history");
+        return jars;
+    }
+}

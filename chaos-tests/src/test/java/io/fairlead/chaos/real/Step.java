@@ -1,0 +1,57 @@
+package io.fairlead.chaos.real;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** A procedure of the manual, which {@link Operator} carries out. */
+enum Step {
+    START,
+    START_4C4A150,
+    START_61E5D5B5,
+    UPGRADE,
+    /** The old release restores the members one by one before the upgrade, so that their stores differ. */
+    UPGRADE_DIVERGED,
+    /** The same, after the old release has raised the CORRUPT alarm. */
+    UPGRADE_WITH_ALARM,
+    BACKUP,
+    BACKUP_OF_WIPED_MEMBER,
+    STALLED_BACKUP,
+    RESTORE,
+    RESTORE_OLDEST,
+    RESTORE_REVISION,
+    RESTORE_ALL,
+    RESTORE_EACH,
+    RESTORE_WITH_MEMBER_MISSING,
+    ADD,
+    REMOVE,
+    REPLACE,
+    LOSE_DISK,
+    FORCE_WITH_TOOL,
+    FORCE_WITH_FLAG;
+
+    private static final int LENGTH = 4;
+
+    /** The opening and the step after it rotate with the seed, so any 15 consecutive seeds have every step. */
+    static List<Step> sequence(long seed) {
+        List<Step> steps = new ArrayList<>(
+                switch (Math.floorMod(seed, 8)) {
+                    case 2 -> List.of(START_61E5D5B5, UPGRADE);
+                    case 4 -> List.of(START_4C4A150, UPGRADE);
+                    case 6 -> List.of(START_61E5D5B5, UPGRADE_DIVERGED);
+                    case 0 -> List.of(START_61E5D5B5, UPGRADE_WITH_ALARM);
+                    default -> List.of(START);
+                });
+        List<Step> choices = List.copyOf(EnumSet.range(BACKUP, FORCE_WITH_FLAG));
+        steps.add(choices.get(Math.floorMod(seed, choices.size())));
+        SplittableRandom random = new SplittableRandom(seed);
+        while (steps.size() <= Integer.getInteger("procedures.length", LENGTH)) {
+            steps.add(choices.get(random.nextInt(choices.size())));
+        }
+        if (steps.contains(RESTORE_OLDEST)) {
+            steps.add(1, BACKUP); // before an upgrade, so that the old release writes it
+        }
+        return steps;
+    }
+}
