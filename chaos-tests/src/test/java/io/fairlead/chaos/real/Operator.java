@@ -250,7 +250,7 @@ final class Operator {
         Member failed = loseDisk();
         cluster.members.remove(failed);
         Member added = cluster.newMember();
-        changeMembers("replace", failed.name(), added.name(), "--peer-urls=" + added.peerUrl());
+        changeMembers("replace", failed.name(), added.name(), "--yes", "--peer-urls=" + added.peerUrl());
     }
 
     private Member loseDisk() throws Exception {

@@ -29,7 +29,7 @@ class ProceduresTest {
     @TestFactory
     Stream<DynamicTest> members_agree_and_keep_data_and_credentials_after_each_step(@TempDir Path scratch) {
         assumeTrue(Shell.lacks("openssl", "etcdctl").isEmpty(), "openssl or etcdctl is not installed");
-        return Stream.of(System.getProperty("procedures.seeds", "7").split(",", -1))
+        return Stream.of(System.getProperty("procedures.seeds", "9").split(",", -1))
                 .map(range -> range.split("-", -1))
                 .flatMapToLong(
                         ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
