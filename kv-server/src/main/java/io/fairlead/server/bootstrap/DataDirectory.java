@@ -90,7 +90,11 @@ public final class DataDirectory {
         }
         Path store = path.resolve("kv");
         // A snapshot may be the source of the corruption or a copy of it, and Raft would install it again.
-        delete(path.resolve("raft").resolve(Long.toString(KV_GROUP)).resolve("snapshot"));
+        Path group = path.resolve("raft").resolve(Long.toString(KV_GROUP));
+        if (Files.isDirectory(group)) {
+            delete(group.resolve("snapshot"));
+            DurableFiles.sync(group);
+        }
         Path former = path.resolve("kv.distrusted");
         delete(former);
         if (Files.exists(store) && Files.getFileStore(path).getUsableSpace() > 2 * sizeOf(store)) {

@@ -27,7 +27,7 @@ record BackupCheck(RaftGroup<?> group, KvStore store, BooleanSupplier hasReplaye
                 : group.readBarrier(Consistency.LINEARIZABLE).handle((index, failure) -> failure == null);
         return isCurrent.thenApply(current -> corruption()
                 .or(() -> current ? Optional.empty() : missingData())
-                .map(cause -> "backup refused: " + cause));
+                .map(cause -> "cannot take a backup: " + cause));
     }
 
     private Optional<String> corruption() {

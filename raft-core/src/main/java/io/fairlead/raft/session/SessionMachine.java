@@ -188,8 +188,17 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
 
     @Override
     public Snapshot snapshot() {
+        return withSessions(stateMachine.snapshot());
+    }
+
+    @Override
+    public Snapshot snapshotAt(long lastIncludedIndex) {
+        return withSessions(stateMachine.snapshotAt(lastIncludedIndex));
+    }
+
+    private Snapshot withSessions(Snapshot frozen) {
         if (keeper != null) {
-            return stateMachine.snapshot();
+            return frozen;
         }
         SessionTable<R> frozenTable = new SessionTable<>(new TableJournal<>() {});
         frozenTable
@@ -199,7 +208,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
                         table.time().readingNanos(),
                         table.time().nowNanos());
         table.inOrderOfUse().forEach(session -> frozenTable.add(session.copy()));
-        Snapshot frozen = stateMachine.snapshot();
+
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {

@@ -87,7 +87,7 @@ final class SnapshotService {
     private static RpcError errorOf(Throwable failure) {
         return Failures.unwrap(failure) instanceof ReplicaException known
                         && known.reason() == ReplicaException.Reason.STOPPED
-                ? new RpcError(Code.FAILED_PRECONDITION, "backup refused: " + known.getMessage())
+                ? new RpcError(Code.FAILED_PRECONDITION, "cannot take a backup: " + known.getMessage())
                 : EtcdErrors.of(failure);
     }
 

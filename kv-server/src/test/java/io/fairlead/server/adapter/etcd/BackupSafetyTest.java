@@ -55,7 +55,7 @@ class BackupSafetyTest {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> !member.replica().standing().hasLeader());
 
-            assertThat(download(member)).contains("blob").doesNotContain("refused");
+            assertThat(download(member)).contains("blob").doesNotContain("cannot take");
         }
     }
 
@@ -68,10 +68,10 @@ class BackupSafetyTest {
                             "/v3/maintenance/alarm",
                             "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\",\"memberID\":\""
                                     + Long.toUnsignedString(member.replica().memberId()) + "\"}");
-            assertThat(download(member)).contains("backup refused: the CORRUPT alarm");
+            assertThat(download(member)).contains("cannot take a backup: the CORRUPT alarm");
 
             member.replica().fence();
-            assertThat(download(member)).contains("backup refused", "unusable");
+            assertThat(download(member)).contains("cannot take a backup", "unusable");
         }
     }
 
