@@ -155,7 +155,7 @@ final class Operator {
         assertThatIOException()
                 .as("a backup of %s, which has no data", member)
                 .isThrownBy(() -> etcdctl(member, "snapshot", "save", file.toString()))
-                .withMessageContaining("backup refused");
+                .withMessageContaining("cannot take a backup");
         assertThat(file).doesNotExist();
         assertThat(member.isRunning()).as("%s waits for its peers", member).isTrue();
     }
