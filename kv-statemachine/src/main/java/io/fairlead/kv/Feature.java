@@ -35,6 +35,8 @@ public enum Feature {
     NODES(2),
     /** All voters send health probes, not only the leader. Fallback: {@code ProberRoster}. */
     SHARED_PROBING(2),
+    /** A member probes the checks of {@code localhost} that its own host has registered. Fallback: {@code ProberRoster}. */
+    LOCAL_PROBING(3),
     /** A Consul session has an owner and health checks. Fallback: {@code ConsulSessionStore}. */
     CONSUL_SESSION_BINDINGS(2),
     /** The flags of a Consul key are stored apart from its lock. Fallback: {@code KvTxnTranslator}. */

@@ -92,7 +92,7 @@ final class ActiveCheck implements TaskScheduler.Task {
         List<Check> checks = instance.checks().stream()
                 .filter(check -> check.kind().isProbed())
                 .toList();
-        ProberRoster.Share share = checks.isEmpty() ? null : context.roster.shareWith(instance.key());
+        ProberRoster.Share share = checks.isEmpty() ? null : context.roster.shareWith(instance);
         if (share == null) {
             return List.of();
         }

@@ -11,7 +11,6 @@ import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.RegistryLimits;
 import io.fairlead.server.service.registry.ServiceKey;
 import io.netty.channel.Channel;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -84,6 +83,9 @@ final class NetworkProbe implements InstanceProbe {
         private final MemberAddresses known;
         private final long deadlineNanos;
 
+        /** Whether a client on this machine has registered the check of {@code localhost}. */
+        private volatile boolean isOfThisMachine;
+
         Attempt(Instance instance, CheckSpec check, MemberAddresses known) {
             this.instance = instance;
             this.check = check;
@@ -120,11 +122,6 @@ final class NetworkProbe implements InstanceProbe {
             } catch (IllegalArgumentException e) {
                 throw NotProbedException.blocked(String.valueOf(e.getMessage()));
             }
-        }
-
-        private boolean isOfThisMachine() {
-            InetAddress client = NetUtil.createInetAddressFromIpAddressString(check.localHost());
-            return client != null && known.isLocal(client);
         }
 
         private CompletionStage<ProbeResult> send(CheckTarget target) {
@@ -167,9 +164,10 @@ final class NetworkProbe implements InstanceProbe {
                 return resolve(instance.host());
             }
             return resolve(check.localHost()).thenCompose(client -> {
+                isOfThisMachine = client.stream().anyMatch(known::isLocal);
                 String named = target.host().isEmpty() || target.host().equals("0.0.0.0") ? "127.0.0.1" : target.host();
                 CompletionStage<List<InetAddress>> loopback =
-                        isOfThisMachine() ? resolve(named) : completedFuture(List.of());
+                        isOfThisMachine ? resolve(named) : completedFuture(List.of());
                 // With a listed loopback address, the operator has said that the instances run on this machine.
                 boolean isOnlyHere = client.stream().anyMatch(one -> one.isLoopbackAddress() && filter.isListed(one));
                 return loopback.thenCombine(
@@ -187,8 +185,8 @@ final class NetworkProbe implements InstanceProbe {
                     .map(one -> new InetSocketAddress(one, target.port()))
                     .toList();
             List<InetSocketAddress> allowed = endpoints.stream()
-                    .filter(one -> filter.rejectionReason(one, known, isOfThisMachine())
-                            .isEmpty())
+                    .filter(one ->
+                            filter.rejectionReason(one, known, isOfThisMachine).isEmpty())
                     .limit(MAX_ADDRESSES)
                     .toList();
             if (allowed.isEmpty()) {
@@ -196,7 +194,7 @@ final class NetworkProbe implements InstanceProbe {
                         endpoints.isEmpty()
                                 ? new IOException("no address was found for the host")
                                 : NotProbedException.blocked(
-                                        filter.rejectionReason(endpoints.get(0), known, isOfThisMachine())
+                                        filter.rejectionReason(endpoints.get(0), known, isOfThisMachine)
                                                 .orElseThrow()));
             }
             CompletionStage<Channel> connected = connector.connect(allowed, deadlineNanos);

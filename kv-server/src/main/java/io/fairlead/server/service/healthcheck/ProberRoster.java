@@ -5,22 +5,28 @@ import io.fairlead.kv.Feature;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
+import io.fairlead.kv.proto.Member;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.FencingToken;
+import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.MemberNodes;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +56,7 @@ final class ProberRoster {
     private long lease;
     private long validUntilNanos;
     private List<Long> members = List.of();
+    private Map<String, List<Long>> membersByHost = Map.of();
     private @Nullable Share share;
     private long epoch = 1;
 
@@ -80,12 +87,16 @@ final class ProberRoster {
     }
 
     /** This member's share, if it includes the instance. The first call makes the member apply for a share. */
-    @Nullable Share shareWith(InstanceKey key) {
+    @Nullable Share shareWith(Instance instance) {
         if (!isNeeded) {
             isNeeded = true;
             worker.execute(this::tick);
         }
-        return share != null && (share.isOfLeader() || ownerOf(key, members) == replica.memberId()) ? share : null;
+        return share != null
+                        && (share.isOfLeader()
+                                || ownerOf(instance.key(), candidatesFor(instance)) == replica.memberId())
+                ? share
+                : null;
     }
 
     /**
@@ -94,13 +105,31 @@ final class ProberRoster {
      */
     @Nullable FencingToken tokenFor(Share expected, RegisteredInstance observed) {
         read();
-        if (!expected.equals(shareWith(observed.instance().key()))) {
+        if (!expected.equals(shareWith(observed.instance()))) {
             return null;
         }
         return expected.isOfLeader()
                 ? FencingToken.of(observed, expected.term)
                 : new FencingToken(
                         replica.term(), observed.revision(), StoreOps.unchanged(ownKey(), expected.keyRevision));
+    }
+
+    /** Only a member on the registering host reaches a service that listens on the loopback interface. */
+    private List<Long> candidatesFor(Instance instance) {
+        return instance.checks().stream()
+                .flatMap(check ->
+                        Stream.ofNullable(membersByHost.get(check.definition().localHost())))
+                .findFirst()
+                .orElse(members);
+    }
+
+    private Map<String, List<Long>> groupByHost(List<Long> present) {
+        return !replica.supports(Feature.LOCAL_PROBING)
+                ? Map.of()
+                : MemberNodes.membersOf(replica).stream()
+                        .filter(member -> present.contains(member.getID()))
+                        .collect(Collectors.groupingBy(
+                                MemberNodes::addressOf, Collectors.mapping(Member::getID, Collectors.toList())));
     }
 
     private static long ownerOf(InstanceKey key, List<Long> members) {
@@ -212,9 +241,11 @@ final class ProberRoster {
     private void update(List<Long> present, long term, long keyRevision) {
         boolean hasShare = term != 0 || keyRevision != 0;
         boolean isSame = share == null ? !hasShare : share.term == term && share.keyRevision == keyRevision;
-        if (!isSame || !present.equals(members)) {
+        Map<String, List<Long>> byHost = groupByHost(present);
+        if (!isSame || !present.equals(members) || !byHost.equals(membersByHost)) {
             epoch++;
             members = present;
+            membersByHost = byHost;
         }
         if (!isSame) {
             share = hasShare ? new Share(term, keyRevision, epoch) : null;

@@ -29,7 +29,7 @@ public final class MemberNodes {
 
     /** Ordered by name. A member that has never started has no name yet, and is left out. */
     List<Node> list() {
-        return members().stream()
+        return membersOf(replica).stream()
                 .filter(member -> !member.getName().isBlank())
                 .map(member -> Node.ofHost(member.getName(), addressOf(member)))
                 .sorted(Comparator.comparing(Node::name))
@@ -37,15 +37,15 @@ public final class MemberNodes {
     }
 
     @Nullable String ownAddress() {
-        return members().stream()
+        return membersOf(replica).stream()
                 .filter(member -> member.getID() == replica.memberId())
                 .map(MemberNodes::addressOf)
                 .findFirst()
                 .orElse(null);
     }
 
-    /** A short local read completes at once. */
-    private List<Member> members() {
+    /** The members as this one knows them now. A short local read completes at once. */
+    public static List<Member> membersOf(Replica replica) {
         return replica.members(Caller.SERVER, Freshness.LOCAL)
                 .exceptionally(unreadable -> List.of())
                 .toCompletableFuture()

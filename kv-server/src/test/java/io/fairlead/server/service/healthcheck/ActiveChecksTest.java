@@ -7,17 +7,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.ProcessCluster;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Instances that are asked how they are; all of them are servers of this test. */
 class ActiveChecksTest {
@@ -129,5 +133,25 @@ class ActiveChecksTest {
                                 .json()
                                 .at("/checks/0"),
                         check -> !check.path("output").asText().isEmpty());
+    }
+
+    @Test
+    @Tag("extended")
+    void the_ports_of_other_members_are_not_probed(@TempDir Path directory) throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, 2)) {
+            List<Integer> ports = List.of(FreePort.next(), FreePort.next());
+            for (int i = 0; i < ports.size(); i++) {
+                cluster.setOptions("--consul-port=" + ports.get(i));
+                cluster.start(i, 0, 1);
+            }
+            cluster.awaitServing(0);
+            cluster.awaitServing(1);
+            HttpTester http = new HttpTester(cluster.clientPort(0));
+            // The same instance has the same prober, for which one of the two ports is another member's.
+            for (int port : ports) {
+                register(http, "other", port, "\"kind\":\"tcp\"");
+                assertThat(firstResult(http, "other").get("output").asText()).contains(port + " is a port of a member");
+            }
+        }
     }
 }
