@@ -109,7 +109,9 @@ class LeaderCallsTest {
         assertThat(failureOf(inFlight)).isInstanceOf(OutcomeUnknownException.class);
         assertThat(failureOf(queued)).isInstanceOf(OutcomeUnknownException.class);
         assertThat(later).isNotDone();
-        assertThat(sent).hasSize(1);
+        assertThat(sent)
+                .as("a request without a response is repeated every second")
+                .hasSize(5);
     }
 
     @Test
