@@ -591,6 +591,12 @@ public final class Replica implements AutoCloseable {
         return isWhole;
     }
 
+    /** {@return whether this member has started with an empty or damaged disk, and has not resynchronized yet} */
+    @Internal
+    public boolean isInRepair() {
+        return !isWhole && group.status().standing() != io.fairlead.raft.message.Standing.WHOLE;
+    }
+
     /** Catches up if there is a quorum, then completes with the reason why a backup would be incomplete or corrupt, if any. */
     @Internal
     public CompletionStage<Optional<String>> backupRefusal() {

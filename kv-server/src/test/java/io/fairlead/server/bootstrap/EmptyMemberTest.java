@@ -128,6 +128,8 @@ class EmptyMemberTest {
 
         CompletableFuture<Throwable> needsRestart = new CompletableFuture<>();
         start(2, all).onFailure(needsRestart::complete);
+        assertThat(new HttpTester(ports.get(2)).send("GET", "/v1/kv/a?stale").status())
+                .isGreaterThanOrEqualTo(500);
         assertThat(start(0, all).replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
         start(1, all);
         assertThat(needsRestart).succeedsWithin(TIMEOUT).isInstanceOf(RestartRequiredException.class);

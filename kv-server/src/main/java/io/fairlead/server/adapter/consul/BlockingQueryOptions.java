@@ -75,7 +75,8 @@ record BlockingQueryOptions(
     Freshness freshness(Replica replica) {
         Duration allowed = maxStaleness != null || replica.standing().hasLeader() ? maxStaleness : maxAgeWithoutLeader;
         boolean isLocal = allowed != null && replica.sinceLeaderContact().compareTo(allowed) <= 0;
-        return isLocal ? Freshness.LOCAL : Freshness.LINEARIZABLE;
+        // An empty store is not stale data: it would report every key as deleted.
+        return isLocal && !replica.isInRepair() ? Freshness.LOCAL : Freshness.LINEARIZABLE;
     }
 
     private static long index(RequestFields query) {
