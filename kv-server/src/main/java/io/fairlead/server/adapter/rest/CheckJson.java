@@ -26,7 +26,7 @@ final class CheckJson {
      * The instance with the checks of a request. Those that stand for its field {@code check} are there already.
      *
      * <p>A response has a summary of {@code checks} in {@code check}. If a client sends both back, the one that it has
-     * changed applies.
+     * changed applies. For an instance that was registered with {@code check}, that field applies.
      *
      * @param isResponse whether the request is a response that is sent back
      * @throws IllegalArgumentException if a check is invalid
@@ -57,6 +57,18 @@ final class CheckJson {
                         summary == null || HealthCheck.of(one.definition()).isEmpty())
                 .forEach(checks::add);
         return instance.toBuilder().checks(checks).build();
+    }
+
+    /** Whether {@code json} has another definition for a check that stands for the instance's field {@code check}. */
+    static boolean contradicts(JsonNode json, Instance instance) {
+        return json.valueStream().anyMatch(one -> {
+            Check own = instance.findCheck(one.path("id").asText(""));
+            try {
+                return own != null && !own.definition().equals(definition(one.path("definition")));
+            } catch (IllegalArgumentException e) {
+                return true;
+            }
+        });
     }
 
     private static Check parse(ObjectNode json) {

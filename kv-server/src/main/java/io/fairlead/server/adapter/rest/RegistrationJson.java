@@ -101,10 +101,18 @@ final class RegistrationJson {
         json.remove("registeredMillis"); // It would mark the checks as probed already.
         if (NOT_A_HOST.matcher(json.path("host").asText("")).find()) {
             splitHost(json);
-            request.warnings().add("the field 'host' should have no scheme or port; it was stored without them");
+            request.warnings().add("the field 'host' should have no scheme or port");
         }
         described = InstanceJson.read(RegistryJson.text(json).getBytes(StandardCharsets.UTF_8));
         fresh = CheckJson.withChecks(described, checks, isResponse, null);
+        if (checks != null
+                && checks.isArray()
+                && described.check() != null
+                && (checks.isEmpty() || CheckJson.contradicts(checks, described))) {
+            request.warnings()
+                    .add(
+                            "the fields 'check' and 'checks' differ; leave out 'check' to make sure that 'checks' applies");
+        }
     }
 
     private static void splitHost(ObjectNode json) {

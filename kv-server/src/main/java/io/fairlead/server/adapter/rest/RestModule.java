@@ -49,7 +49,7 @@ public final class RestModule implements AdapterModule {
 
     @Override
     public void start(AdapterContext context) {
-        WebRoutes routes = context.routes();
+        WebRoutes routes = context.routes().checkedBy(UnknownInput::checkAnyRequest);
         new RegistryRoutes(context.registry(), context.replica()).addTo(routes);
         new ConfigRoutes(context.configCenter(), context.replica().memory()).addTo(routes);
         ReleaseService releases = new ReleaseService(context.replica(), context.registry(), context.configCenter());

@@ -4,14 +4,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Spelling;
+import io.fairlead.server.service.registry.InstanceKey;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Handles the parameters and fields that a change of documents does not take. One is refused if it resembles a name
+ * Handles the parameters and fields that the native API does not take. One is refused if it resembles a name
  * that decides the result, because the change would then be another than the client intends. Any other is ignored with
  * a warning.
  */
@@ -30,7 +32,47 @@ final class UnknownInput {
     /** What decides the result only where the route takes it. */
     private static final List<String> CONTENT = List.of("type", "to", "instances", "documents");
 
+    /** The query parameters of all routes, in lower case. */
+    static final Set<String> PARAMETERS =
+            Set.of(("address after ago allnamespaces application apply at available client comment"
+                            + " consistent count description details displayname document field format from group known label limit name"
+                            + " namespace peerurls percent plan policy q replaces revision revisions service source stale tags text to"
+                            + " togroup tonamespace type validate value wait why zone")
+                    .split(" ", -1));
+
     private UnknownInput() {}
+
+    /** Warns of parameters that no route takes. Refuses one that was meant to select another namespace or group. */
+    static void checkAnyRequest(WebRequest request) {
+        for (Map.Entry<String, String> field : request.query().all()) {
+            String name = RegistryJson.excerpt(field.getKey());
+            String lowerCase = name.toLowerCase(Locale.ROOT);
+            if (PARAMETERS.contains(lowerCase)) {
+                continue;
+            }
+            if (NAMESPACE.stream().anyMatch(alias -> Spelling.resembles(name, alias))) {
+                refuseMisspelling(request, field, "namespace", InstanceKey.DEFAULT_NAMESPACE);
+            } else if (lowerCase.equals("groupname") || Spelling.editDistance(lowerCase, "group") <= 1) {
+                refuseMisspelling(request, field, "group", InstanceKey.DEFAULT_GROUP);
+            }
+            request.warnings().add("unknown parameter '" + name + "' is ignored");
+        }
+    }
+
+    private static void refuseMisspelling(
+            WebRequest request, Map.Entry<String, String> field, String meant, String defaultValue) {
+        boolean hasScope =
+                request.path().startsWith("/registry/") || request.path().startsWith("/config/");
+        if (hasScope
+                && request.query().find(meant).isEmpty()
+                && !field.getValue().isEmpty()
+                && !field.getValue().equals(defaultValue)) {
+            throw new WebException(
+                    400,
+                    "unknown parameter '" + RegistryJson.excerpt(field.getKey())
+                            + "': ignoring it could change the result; use " + meant);
+        }
+    }
 
     /** Checks the query against the route's parameters, which are separated by spaces. */
     static void checkParameters(WebRequest request, String parameters) {

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class WebRoutes {
     private final Map<String, MissingRoute> claimedPrefixes;
     private final RoutePolicy policy;
     private final @Nullable Protocol protocol;
+    private final UnaryOperator<WebHandler> decorator;
 
     private record SegmentRoute(Route route, List<String> parts) {}
 
@@ -78,7 +81,14 @@ public final class WebRoutes {
 
     /** Creates an empty table. */
     public WebRoutes() {
-        this(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new LinkedHashMap<>(), RoutePolicy.DEFAULT, null);
+        this(
+                new ArrayList<>(),
+                new HashMap<>(),
+                new ArrayList<>(),
+                new LinkedHashMap<>(),
+                RoutePolicy.DEFAULT,
+                null,
+                UnaryOperator.identity());
     }
 
     private WebRoutes(
@@ -87,7 +97,9 @@ public final class WebRoutes {
             List<WildcardRoute> wildcardRoutes,
             Map<String, MissingRoute> claimedPrefixes,
             RoutePolicy policy,
-            @Nullable Protocol protocol) {
+            @Nullable Protocol protocol,
+            UnaryOperator<WebHandler> decorator) {
+        this.decorator = decorator;
         this.protocol = protocol;
         this.routes = routes;
         this.bySegmentCount = bySegmentCount;
@@ -98,12 +110,27 @@ public final class WebRoutes {
 
     /** Returns a view of this table that adds routes with another policy. */
     public WebRoutes with(RoutePolicy newPolicy) {
-        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, claimedPrefixes, newPolicy, protocol);
+        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, claimedPrefixes, newPolicy, protocol, decorator);
     }
 
     /** Returns a view of this table that adds the routes of a protocol. */
     public WebRoutes of(@Nullable Protocol newProtocol) {
-        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, claimedPrefixes, policy, newProtocol);
+        return new WebRoutes(routes, bySegmentCount, wildcardRoutes, claimedPrefixes, policy, newProtocol, decorator);
+    }
+
+    /** Returns a view of this table that adds routes whose requests first pass {@code check}, which may throw. */
+    public WebRoutes checkedBy(Consumer<WebRequest> check) {
+        return new WebRoutes(
+                routes,
+                bySegmentCount,
+                wildcardRoutes,
+                claimedPrefixes,
+                policy,
+                protocol,
+                handler -> decorator.apply(request -> {
+                    check.accept(request);
+                    return handler.handle(request);
+                }));
     }
 
     /** Returns a view of this table that adds routes which need no credentials. */
@@ -123,7 +150,7 @@ public final class WebRoutes {
 
     /** Adds a route. The first matching route wins, except that wildcard routes are tried last. */
     public WebRoutes add(String method, String template, WebHandler handler) {
-        Route route = new Route(method, template, handler, policy, protocol);
+        Route route = new Route(method, template, decorator.apply(handler), policy, protocol);
         routes.add(route);
         List<String> parts = split(template);
         String last = parts.get(parts.size() - 1);

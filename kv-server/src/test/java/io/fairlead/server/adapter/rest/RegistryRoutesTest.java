@@ -7,9 +7,12 @@ import io.etcd.jetcd.api.PutRequest;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.Answer;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.common.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 /** The registry as curl sees it. Each test has a service of its own. */
 class RegistryRoutesTest {
@@ -54,6 +58,53 @@ class RegistryRoutesTest {
 
     private static List<String> ids(String service, String query) {
         return http.send("GET", SERVICES + service + query).json().findValuesAsText("id");
+    }
+
+    @Test
+    void misspelled_namespace_is_refused_and_other_unknown_parameters_get_a_warning() {
+        register("typos", "a", "");
+        String instance = SERVICES + "typos/instances/a";
+
+        assertThat(http.send("DELETE", instance + "?namspace=prod").status()).isEqualTo(400);
+        assertThat(http.send("GET", instance + "?gruop=other").status()).isEqualTo(400);
+
+        Answer kept = http.send("GET", instance + "?ticket=7&tenant=public");
+        assertThat(kept.status()).isEqualTo(200);
+        assertThat(kept.headers().firstValue("warning").orElse("")).contains("'ticket'", "'tenant'");
+    }
+
+    @Test
+    void no_documented_parameter_counts_as_unknown() throws IOException {
+        try (InputStream in = UnknownInput.class.getResourceAsStream("openapi.yaml")) {
+            JsonNode api = Json.MAPPER.valueToTree(new Yaml().load(in));
+            assertThat(api.findParents("in").stream()
+                            .filter(parameter -> parameter.path("in").asText().equals("query"))
+                            .map(parameter -> parameter.path("name").asText().toLowerCase(Locale.ROOT)))
+                    .isNotEmpty()
+                    .isSubsetOf(UnknownInput.PARAMETERS);
+        }
+    }
+
+    @Test
+    void checks_that_contradict_check_get_a_warning() {
+        String instance = SERVICES + "both/instances/a";
+        JsonNode read = http.send(
+                        "PUT",
+                        instance,
+                        "{\"host\":\"127.0.0.1\",\"port\":" + member.port()
+                                + ",\"check\":{\"kind\":\"http\",\"path\":\"/health\"}}")
+                .json();
+        assertThat(http.send("PUT", instance, read.toString()).headers().firstValue("warning"))
+                .isEmpty();
+
+        read.withObject("/checks/0/definition").put("intervalMillis", 2345);
+
+        assertThat(http.send("PUT", instance, read.toString())
+                        .headers()
+                        .firstValue("warning")
+                        .orElse(""))
+                .contains("leave out 'check'");
+        http.send("DELETE", instance);
     }
 
     @Test
