@@ -73,7 +73,8 @@ class ProceduresTest {
 
     private static List<String> options(List<Step> steps) {
         List<String> options = new ArrayList<>();
-        if (HOST.equals(LOOPBACK)) {
+        boolean startsWithRelease = steps.get(0) == Step.START_4C4A150 || steps.get(0) == Step.START_61E5D5B5;
+        if (HOST.equals(LOOPBACK) && startsWithRelease) { // Both block loopback addresses by default.
             options.add("--registry-check-allow=" + LOOPBACK);
         }
         if (steps.contains(Step.STALLED_BACKUP)) {
