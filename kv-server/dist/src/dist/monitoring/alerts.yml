@@ -118,7 +118,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The CORRUPT alarm is active"
-          description: The cluster rejects all writes, because the data of its members differs. Restore a backup from before the corruption.
+          description: The cluster rejects all writes, because the data of its members differs. Run kvctl explain for the remedy.
       - alert: FairleadCertificateExpiresSoon
         expr: fairlead_certificate_expiry_timestamp_seconds{job="fairlead"} - time() < 14 * 86400
         for: 5m

@@ -106,7 +106,7 @@ tests:
           - exp_labels: {severity: critical, job: fairlead}
             exp_annotations:
               summary: The CORRUPT alarm is active
-              description: The cluster rejects all writes, because the data of its members differs. Restore a backup from before the corruption.
+              description: The cluster rejects all writes, because the data of its members differs. Run kvctl explain for the remedy.
   - name: FairleadCertificateExpiresSoon fires only after its condition has begun
     interval: 1m
     input_series:

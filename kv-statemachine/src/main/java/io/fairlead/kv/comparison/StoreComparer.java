@@ -125,6 +125,7 @@ public final class StoreComparer implements AutoCloseable {
                     KvCommand.encode(KvCommand.Kind.SET_TOKEN_KEY, KvCommand.Origin.NONE, TokenKeys.request(store)));
         } else if (status.role() == Role.LEADER && status.term() != recheckedTerm && store.awaitsAlarmRecheck()) {
             recheckedTerm = status.term(); // A further request would cancel the hashing.
+            LOG.info("all members now have the same token key; the CORRUPT alarm is cleared if their stores agree");
             compareSoon();
         }
         worker.schedule(PAUSE_NANOS, this::repairTokenKey);

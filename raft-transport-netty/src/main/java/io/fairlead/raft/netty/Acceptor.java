@@ -132,7 +132,8 @@ final class Acceptor {
                     "member " + hello.memberId() + " belongs to cluster " + Long.toHexString(hello.clusterId())
                             + ", member " + config.memberId() + " to " + Long.toHexString(config.clusterId())
                             + ". One of the two was left out of a disaster recovery, or started a new cluster instead of"
-                            + " joining. Find out which cluster has your data. The member of the other one is no longer"
+                            + " joining. A member without data only has to restart with the other ID. Otherwise, find out"
+                            + " which cluster has your data. The member of the other one is no longer"
                             + " part of it: stop that member, move its data directory aside, and add it again with an"
                             + " empty one");
         }

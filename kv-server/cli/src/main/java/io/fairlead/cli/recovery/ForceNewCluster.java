@@ -127,7 +127,12 @@ public final class ForceNewCluster implements Callable<Integer> {
 
     private boolean validate(RecoveryPlan plan) {
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
-        List<String> objections = plan.objections();
+        List<String> objections = new ArrayList<>(plan.objections());
+        if (objections.isEmpty()
+                && plan.base().groups().stream().allMatch(group -> group.last().index() == 0)) {
+            objections.add(
+                    "this member has no data, so the new cluster would be empty: use another surviving member, or restore a backup");
+        }
         objections.forEach(objection -> err.println("force-new-cluster: refused: " + objection));
         return objections.isEmpty();
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.GetResponse;
 import io.fairlead.raft.Survivor;
+import io.fairlead.server.ClusterMember;
 import io.fairlead.server.ProcessCluster;
 import io.fairlead.server.StartException;
 import io.fairlead.server.bootstrap.ForcedRecovery;
@@ -16,6 +17,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +63,23 @@ class DisasterTest {
     private static GetResponse get(ProcessCluster cluster, int member, String key) throws Exception {
         try (Client client = cluster.client(member)) {
             return client.getKVClient().get(bytes(key)).get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void member_without_data_is_refused() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, 2)) {
+            cluster.start(0);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> Files.readString(cluster.logFile(0)).contains("waiting for members"));
+            cluster.kill(0);
+            long other = ClusterMember.of("n1", List.of(cluster.peerUrl(1)), "etcd-cluster")
+                    .id();
+
+            assertThat(run(cluster.dataDirectory(0).toString(), "--lost", Long.toHexString(other), "--yes"))
+                    .isEqualTo(1);
+            assertThat(err.toString()).contains("this member has no data");
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
@@ -123,8 +124,14 @@ public final class ClusterDiagnostics {
                     "free space with 'kvctl compaction REV' and 'kvctl defrag', or increase"
                             + " --quota-backend-bytes; then run 'kvctl alarm disarm'");
         }
+        Predicate<String> namesMember = error -> error.matches(".*memberID:[1-9].*");
+        if (errors.stream().anyMatch(error -> error.contains("CORRUPT") && !namesMember.test(error))) {
+            addFinding(
+                    "The data of the members differs and no majority agrees, so writes are rejected (alarm CORRUPT)",
+                    "if an earlier release restored the members one by one, upgrade all of them; otherwise restore a backup from before the corruption");
+        }
         errors.stream()
-                .filter(error -> error.contains("CORRUPT"))
+                .filter(error -> error.contains("CORRUPT") && namesMember.test(error))
                 .forEach(error -> addFinding(
                         "The data of one member differs from that of the others (" + error + ")",
                         "stop that member, move its data directory away, and start it again: it resynchronizes"

@@ -491,6 +491,8 @@ export const reasons = {
   'the member cannot reach the others at their peer URLs: check its network and certificates': '该成员无法通过对等 URL 访问其他成员，请检查其网络和证书',
   'The store has reached its quota, so puts are rejected (alarm NOSPACE)': '存储已达到配额，写入被拒绝（NOSPACE 告警）',
   "free space with 'kvctl compaction REV' and 'kvctl defrag', or increase --quota-backend-bytes; then run 'kvctl alarm disarm'": '请用“kvctl compaction REV”和“kvctl defrag”释放空间，或增大 --quota-backend-bytes，然后运行“kvctl alarm disarm”',
+  'The data of the members differs and no majority agrees, so writes are rejected (alarm CORRUPT)': '各成员的数据不一致且没有多数派，因此写入被拒绝（告警 CORRUPT）',
+  'if an earlier release restored the members one by one, upgrade all of them; otherwise restore a backup from before the corruption': '如果这些成员由旧版本逐个恢复，请升级全部成员；否则请从数据损坏之前的备份恢复',
   'The data of one member differs from that of the others ({0})': '某个成员的数据与其他成员不一致（{0}）',
   'stop that member, move its data directory away, and start it again: it resynchronizes from the other members': '请停止该成员，移走其数据目录后重新启动，它将从其他成员重新同步',
   'The store of {0} uses {1} of its quota of {2}': '{0} 的存储已使用 {1}，配额为 {2}',

@@ -1,7 +1,9 @@
 package io.fairlead.cli.kvctl.client;
 
+import io.fairlead.cli.kvctl.common.Sleeps;
 import io.fairlead.kv.proto.LeaseKeepAliveRequest;
 import io.fairlead.kv.proto.LeaseKeepAliveResponse;
+import java.util.function.Consumer;
 
 /** Renews a lease through any member that responds. */
 public record LeaseRenewer(ClusterClient client, long lease) {
@@ -11,6 +13,23 @@ public record LeaseRenewer(ClusterClient client, long lease) {
                 "etcdserverpb.Lease/LeaseKeepAlive",
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
                 LeaseKeepAliveResponse.parser());
+    }
+
+    /** Retries while the cluster is unavailable, because a lease does not expire without a quorum. */
+    public LeaseKeepAliveResponse renewWhenAvailable(Consumer<CallException> onFirstFailure) {
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                return renew();
+            } catch (CallException e) {
+                if (!e.isUnavailableOrTimedOut()) {
+                    throw e;
+                }
+                if (isFirst) {
+                    onFirstFailure.accept(e);
+                }
+                Sleeps.sleepMillis(intervalMillis(0));
+            }
+        }
     }
 
     /** Two may be lost before a lease is. */

@@ -54,7 +54,13 @@ public final class StatusQueries {
         return places.stream()
                 .map(place -> {
                     MemberStatus answer = place.endpoint().isEmpty()
-                            ? new MemberStatus("", "", false, place.status(), "the member has never been started", 0)
+                            ? new MemberStatus(
+                                    "",
+                                    "",
+                                    false,
+                                    place.status(),
+                                    "the member has never been started, or the queried member has no data yet",
+                                    0)
                             : answers.next();
                     return new MemberStatus(
                             place.name(),

@@ -220,7 +220,8 @@ public final class LeaseCommands {
                 return;
             }
             Sleeps.sleepMillis(LeaseRenewer.intervalMillis(renewed.getTTL()));
-            renewed = renewal.renew();
+            renewed = renewal.renewWhenAvailable(failure ->
+                    session.terminal().err().println("cannot renew the lease, retrying: " + failure.reason()));
         }
         if (session.options().form.equals("simple")) {
             session.terminal().println(format("lease %016x expired or revoked.", id));
