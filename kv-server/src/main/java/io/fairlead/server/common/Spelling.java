@@ -48,23 +48,27 @@ public final class Spelling {
 
     /** The number of insertions, deletions, replacements and swaps of neighbors that turn one text into the other. */
     public static int editDistance(String one, String other) {
-        int[][] distance = new int[one.length() + 1][other.length() + 1];
+        // Only the last three rows of the table are needed.
+        int[][] rows = new int[3][other.length() + 1];
         for (int i = 0; i <= one.length(); i++) {
+            int[] row = rows[i % 3];
+            int[] previous = rows[(i + 2) % 3];
+            int[] beforePrevious = rows[(i + 1) % 3];
             for (int j = 0; j <= other.length(); j++) {
                 int best = i + j;
                 if (i > 0 && j > 0) {
-                    int replaced = distance[i - 1][j - 1] + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-                    best = Math.min(replaced, Math.min(distance[i - 1][j], distance[i][j - 1]) + 1);
+                    int replaced = previous[j - 1] + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+                    best = Math.min(replaced, Math.min(previous[j], row[j - 1]) + 1);
                 }
                 if (i > 1
                         && j > 1
                         && one.charAt(i - 1) == other.charAt(j - 2)
                         && one.charAt(i - 2) == other.charAt(j - 1)) {
-                    best = Math.min(best, distance[i - 2][j - 2] + 1);
+                    best = Math.min(best, beforePrevious[j - 2] + 1);
                 }
-                distance[i][j] = best;
+                row[j] = best;
             }
         }
-        return distance[one.length()][other.length()];
+        return rows[one.length() % 3][other.length()];
     }
 }
