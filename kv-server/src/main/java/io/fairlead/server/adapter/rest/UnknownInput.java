@@ -50,7 +50,9 @@ final class UnknownInput {
             if (PARAMETERS.contains(lowerCase)) {
                 continue;
             }
-            if (NAMESPACE.stream().anyMatch(alias -> Spelling.resembles(name, alias))) {
+            // In Nacos, namespaceName is a display name and selects nothing.
+            if (!lowerCase.equals("namespacename")
+                    && NAMESPACE.stream().anyMatch(alias -> Spelling.resembles(name, alias))) {
                 refuseMisspelling(request, field, "namespace", InstanceKey.DEFAULT_NAMESPACE);
             } else if (lowerCase.equals("groupname") || Spelling.editDistance(lowerCase, "group") <= 1) {
                 refuseMisspelling(request, field, "group", InstanceKey.DEFAULT_GROUP);
