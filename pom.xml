@@ -36,9 +36,14 @@
   </modules>
 
   <properties>
-    <!-- Tests run little twice, so the optimising compiler would take a core and give nothing back. Half of them wait. -->
+    <!-- Tests repeat little code, so the optimizing compiler would only take CPU time from them. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
-    <forkCount>3</forkCount>
+    <forkCount>3</forkCount>                                    <!-- more than the cores, because many tests wait -->
+    <test.timeout>4m</test.timeout>                             <!-- for each test method -->
+    <!-- Seconds for each test JVM. It also ends code that JUnit's timeout does not cover, such as constructors. -->
+    <surefire.timeout>1800</surefire.timeout>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
     <excludedGroups>extended</excludedGroups>                   <!-- the profile of that name runs them -->
     <api.except/>
     <api.exposed/>
@@ -224,7 +229,7 @@
               <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic</arg>
               <arg>${javac.warnings}</arg>
               <arg>-XDcompilePolicy=simple</arg>
-              <!-- Texts are joined by plain code: what the JVM would make for it at run time costs a start a tenth. -->
+              <!-- Inline string concatenation: invokedynamic adds 10% to the startup time. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>${javac.checks}</arg>
@@ -286,7 +291,13 @@
         <configuration>
           <argLine>-XX:+EnableDynamicAgentLoading -Dfork=${surefire.forkNumber} "-Dcheckout=${maven.multiModuleProjectDirectory}" ${test.jvm}</argLine>
           <properties>
+            <!-- Without SEPARATE_THREAD, a timeout only interrupts the test, which join() and busy loops ignore. -->
             <configurationParameters>
+              junit.jupiter.execution.timeout.default = ${test.timeout}
+              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+              junit.jupiter.execution.timeout.mode = disabled_on_debug
+              junit.jupiter.extensions.autodetection.enabled = true
+              junit.jupiter.extensions.autodetection.include = io.fairlead.*
               jqwik.database = target/jqwik-database
             </configurationParameters>
           </properties>
@@ -333,7 +344,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What belongs beside each jar in Maven Central. -->
+      <!-- Adds the source and Javadoc jars that Maven Central requires. -->
       <id>release</id>
       <properties>
         <invoker.skip>true</invoker.skip>                       <!-- the examples have been tried by verify -->
@@ -347,7 +358,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption> <!-- or it reads some sources as the locale has it -->
+              <additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption> <!-- otherwise some sources are read in the locale's encoding -->
               <quiet>true</quiet>
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
@@ -396,6 +407,8 @@
       <id>extended</id>
       <properties>
         <forkCount>2</forkCount>
+        <test.timeout>12m</test.timeout>
+        <surefire.timeout>3600</surefire.timeout>
         <groups>extended</groups>
         <excludedGroups/>
         <releases>${maven.multiModuleProjectDirectory}/chaos-tests/target/released</releases>
@@ -453,12 +466,24 @@
       </build>
     </profile>
     <profile>
-      <!-- A test that is named with -Dtest runs whatever its tag is. -->
+      <!-- A test that is named with -Dtest runs regardless of its tag, and prints its output. -->
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties>
         <groups/>
         <excludedGroups/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For running one test after an edit: compiles only the changed files, and not the files that use them. -->
+      <id>fast</id>
+      <properties>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <enforcer.skip>true</enforcer.skip>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <forkCount>1</forkCount>
       </properties>
     </profile>
     <profile>
@@ -469,7 +494,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- For those who only want to run it: a compiler newer than our checks must not keep them from it. -->
+      <!-- For users who only run the product: warnings of a newer compiler must not fail their build. -->
       <id>skip-checks</id>
       <activation><property><name>skipChecks</name></property></activation>
       <properties>
@@ -478,7 +503,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Asks running servers whether they behave as etcd. Everything is compiled, unchecked, and no other test runs. -->
+      <!-- Checks that running servers behave like etcd. Everything is compiled, unchecked, and no other test runs. -->
       <id>conformance</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>                 <!-- but not in kv-server -->
