@@ -1,0 +1,33 @@
+package io.fairlead.chaos.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@code .bugs} files quote source lines. This test reports an outdated quote without running a simulation. */
+class BugFilesTest {
+    @Test
+    void every_library_bug_matches_the_current_sources() {
+        ProductionSources sources = ProductionSources.read();
+
+        assertThat(BugFile.readAll())
+                .isNotEmpty()
+                .allSatisfy(bug -> assertThat(sources.with(bug)).isNotEmpty());
+    }
+
+    @Test
+    void every_server_bug_matches_the_current_sources_and_compiles(@TempDir Path directory) {
+        ProductionSources sources = ProductionSources.read(
+                List.of(Path.of("../raft-core"), Path.of("../kv-statemachine"), Path.of("../kv-server")));
+
+        assertThat(BugFile.read(List.of("server", "registry"))).isNotEmpty().allSatisfy(bug -> {
+            Path classes = Files.createDirectory(directory.resolve(bug.id()));
+            BuggyClasses.compile(sources.with(bug), classes);
+            assertThat(classes).isDirectoryRecursivelyContaining("glob:**.class");
+        });
+    }
+}
