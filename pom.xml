@@ -42,8 +42,7 @@
     <test.timeout>4m</test.timeout>                             <!-- for each test method -->
     <!-- Seconds for each test JVM. It also ends code that JUnit's timeout does not cover, such as constructors. -->
     <surefire.timeout>1800</surefire.timeout>
-    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <surefire.printSummary>false</surefire.printSummary>
+    <test.quiet>true</test.quiet>                               <!-- test output goes to target/surefire-reports -->
     <excludedGroups>extended</excludedGroups>                   <!-- the profile of that name runs them -->
     <api.except/>
     <api.exposed/>
@@ -193,7 +192,6 @@
           <configuration>
             <protocVersion>${protobuf.version}</protocVersion>
             <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
-            <failOnMissingSources>false</failOnMissingSources>
           </configuration>
           <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
@@ -290,6 +288,8 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>-XX:+EnableDynamicAgentLoading -Dfork=${surefire.forkNumber} "-Dcheckout=${maven.multiModuleProjectDirectory}" ${test.jvm}</argLine>
+          <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
+          <statelessTestsetInfoReporter><disable>${test.quiet}</disable></statelessTestsetInfoReporter>
           <properties>
             <!-- Without SEPARATE_THREAD, a timeout only interrupts the test, which join() and busy loops ignore. -->
             <configurationParameters>
@@ -472,8 +472,7 @@
       <properties>
         <groups/>
         <excludedGroups/>
-        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
+        <test.quiet>false</test.quiet>
       </properties>
     </profile>
     <profile>

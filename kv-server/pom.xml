@@ -129,7 +129,7 @@
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <skip>false</skip>
-              <includes><include>io/fairlead/server/**</include><include>logback-test.xml</include></includes>
+              <includes><include>io/fairlead/server/**</include><include>logback-test.xml</include><include>META-INF/services/*</include></includes>
               <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
               <archive combine.self="override"/>
             </configuration>
