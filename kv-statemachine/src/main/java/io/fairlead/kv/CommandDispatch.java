@@ -40,10 +40,10 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Reads commands, and hands those that are admitted to their executors. Whatever a command says, it has a result, and the
- * same one on every member.
+ * Decodes commands, checks alarms and permissions, and passes each command to its executor. Every command, even a
+ * malformed one, has the same result on all members.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 final class CommandDispatch {
     private final StoreWriter store;
@@ -59,10 +59,10 @@ final class CommandDispatch {
     private final Runnable commit;
 
     /**
-     * Changes go to {@code store}.
+     * Creates a dispatcher that writes to {@code store}.
      *
-     * @param commit commits what it has so far
-     * @param freeze has what is committed compared with other members', for the entry of this index
+     * @param commit commits the store's pending changes
+     * @param freeze captures the committed state for the corruption check at the given log index
      */
     CommandDispatch(StoreWriter store, Runnable commit, LongConsumer freeze) {
         this.store = store;
@@ -87,7 +87,8 @@ final class CommandDispatch {
         try {
             KvCommand decoded = KvCommand.decode(command.payload());
             if (decoded.kind().featureLevel() > store.featureLevel().current().number()) {
-                return KvResult.failed(KvError.NOT_CAPABLE); // Members of an earlier release skip it, too.
+                // Members that run an earlier release also skip this command.
+                return KvResult.failed(KvError.NOT_CAPABLE);
             }
             MessageLite request = decoded.request();
             if (store.keys().skipped().isProvisional() && decoded.origin().clockMillis() != 0) {
@@ -132,7 +133,7 @@ final class CommandDispatch {
         };
     }
 
-    /** What a command needs of the user who has proposed it. */
+    /** Returns the permissions that the user who proposed a command must have. */
     private static Need need(KvCommand.Kind kind, MessageLite request) {
         return switch (kind) {
             case PUT -> Need.of((PutRequest) request);
@@ -175,7 +176,7 @@ final class CommandDispatch {
                 yield KvResult.of(store.keys().revision());
             }
             case STORE_COMPARE -> {
-                commit.run(); // Members make batches of their own, but here all have applied the same.
+                commit.run(); // Batch boundaries differ between members, so commit to hash the same state everywhere.
                 freeze.accept(command.index());
                 yield comparisons.begin((CompareStoresRequest) request, command.index());
             }
@@ -217,7 +218,7 @@ final class CommandDispatch {
         return KvResult.of(store.keys().revision());
     }
 
-    /** Which stores were found to be wrong since this was asked before. */
+    /** Returns and clears the store hashes that were found to differ from the majority since the last call. */
     List<StoreHashRequest> takeFound() {
         return comparisons.takeFound();
     }

@@ -107,7 +107,7 @@ public final class KvBackup implements AutoCloseable {
             walk = new Walk(new BoltWriter(blobs, layout), EtcdBuckets.of(view, members));
             return false;
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory alone is written to
+            throw new UncheckedIOException(e); // Cannot happen: the output stream writes to memory.
         } finally {
             view.release();
         }
@@ -139,7 +139,7 @@ public final class KvBackup implements AutoCloseable {
             }
             return held.isClosed() ? List.of() : blobs.take();
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory alone is written to
+            throw new UncheckedIOException(e); // Cannot happen: the output stream writes to memory.
         }
     }
 

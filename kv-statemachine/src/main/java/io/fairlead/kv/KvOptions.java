@@ -31,7 +31,7 @@ public record KvOptions(
     public static KvOptions forHeap(long maxBytes) {
         return new KvOptions(
                 maxBytes / 4,
-                Math.max(4L << 20, Math.min(maxBytes / 16, 16L << 20)), // larger ones are slower to write into
+                Math.max(4L << 20, Math.min(maxBytes / 16, 16L << 20)), // Inserts into larger memtables are slower.
                 Math.min(maxBytes / 4, 256L << 20),
                 COMPACTION_BATCH,
                 COMPACTION_PAUSE_MILLIS);

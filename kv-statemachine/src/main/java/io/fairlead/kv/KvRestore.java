@@ -145,8 +145,9 @@ public final class KvRestore {
     }
 
     /**
-     * Comes last, so that limits which the source did not have reject none of its log entries. A new writer counts the
-     * usage of those limits, which is stored from this level on.
+     * Raises the feature level as the last step of a restore, so that limits which the source did not have reject none
+     * of its log entries. A new writer is needed to compute the usage of those limits, which is stored from this level
+     * on.
      */
     private static void raiseFeatureLevel(KvDatabase db, KvOptions options) {
         StoreWriter store = new StoreWriter(db, options);
@@ -179,7 +180,7 @@ public final class KvRestore {
         }
         keepLeased();
 
-        // A store that follows the clock already must not get ahead of it.
+        // If revisions are already clock-based, skip only one, so that they do not run ahead of the clock.
         boolean isAtClock = terms.skipsToClock
                 && RestoredRevisions.isClockBased(store.keys().revision());
         store.keys().skip(isAtClock ? 1 : Math.max(terms.skipsToClock ? 1 : 0, terms.skipped), terms.skipsToClock);

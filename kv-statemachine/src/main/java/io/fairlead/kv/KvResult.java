@@ -64,7 +64,7 @@ public final class KvResult {
         return new KvResult(0, EMPTY, error);
     }
 
-    /** Returns the result of a request that was rejected and had no effect. {@code what} is added to the message. */
+    /** Returns the result of a request that was rejected and had no effect. {@code details} is added to the message. */
     public static KvResult failed(KvError error, String what) {
         return new KvResult(0, what.getBytes(StandardCharsets.UTF_8), error);
     }

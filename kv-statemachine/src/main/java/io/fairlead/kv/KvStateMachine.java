@@ -150,7 +150,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
                 answered = answer(answers, answered, i, results);
             }
             if (command.index() <= writer.appliedIndex()) {
-                answers[i] = KvResult.of(writer.keys().revision()); // replayed: nobody waits for it any more
+                // Already applied before a restart; no caller waits.
+                answers[i] = KvResult.of(writer.keys().revision());
                 continue;
             }
             try {
@@ -268,7 +269,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
         db.flush(true);
         long flushed = durableIndex();
         if (flushed != applied) {
-            // Every receiver would reject it, and it would be offered again. After this failure, Raft takes another.
+            // Receivers would reject the incomplete snapshot forever. Failing makes Raft take a new one.
             return out -> {
                 throw new IOException("the store has applied index " + applied + ", but flushed only " + flushed);
             };

@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A change as an etcd has it in its log, an {@code InternalRaftRequest}: a header that says who asks, and one request, told by
- * the number of its field.
+ * Converts an entry of etcd's write-ahead log to a command. The entry is an {@code InternalRaftRequest}: a header that
+ * identifies the user, and one request, whose field number gives its type.
  */
 final class LoggedRequest {
     private static final int HEADER = 100;
@@ -32,20 +32,20 @@ final class LoggedRequest {
     private static final int ADD_USER = 1100;
     private static final int CHANGE_PASSWORD = 1103;
 
-    /** What an etcd executes for whoever asks. */
+    /** The requests that etcd applies without a permission check, by field number. */
     private static final Map<Integer, Kind> FOR_ALL = Map.of(
             7, Kind.COMPACTION,
             8, Kind.LEASE_GRANT,
             10, Kind.ALARM);
 
-    /** What it executes for those alone who may. */
+    /** The requests that etcd applies only if the user has permission, by field number. */
     private static final Map<Integer, Kind> FOR_SOME = Map.of(
             4, Kind.PUT,
             5, Kind.DELETE_RANGE,
             6, Kind.TXN,
             9, Kind.LEASE_REVOKE);
 
-    /** Changes of users and roles, and which field of a {@link ChangeAuthRequest} each is. */
+    /** Maps the field numbers of etcd's user and role requests to those of {@link ChangeAuthRequest}. */
     private static final Map<Integer, Integer> AUTH = Map.ofEntries(
             Map.entry(1000, ChangeAuthRequest.ENABLE_FIELD_NUMBER),
             Map.entry(1011, ChangeAuthRequest.DISABLE_FIELD_NUMBER),
@@ -67,9 +67,9 @@ final class LoggedRequest {
     }
 
     /**
-     * The same change as a command of ours; none if it changes nothing that is in the store.
+     * Returns the command that is equivalent to an etcd log entry, or empty if the entry does not change the store.
      *
-     * @throws IOException if it cannot be made here
+     * @throws IOException if the entry cannot be converted
      */
     static Optional<Command> command(LoggedEntry entry) throws IOException {
         return entry.isChange() ? new LoggedRequest(entry).command() : Optional.empty();
@@ -104,7 +104,10 @@ final class LoggedRequest {
         return Arrays.copyOfRange(entry.data(), fields.offset(), fields.offset() + fields.length());
     }
 
-    /** Whoever gives no name is somebody who may do nothing, as soon as users are asked who they are. */
+    /**
+     * Reads the user from the request header. If authentication is enabled, a request without a user has no
+     * permissions.
+     */
     private Origin origin() {
         String user = "";
         long authRevision = 1;
@@ -138,7 +141,10 @@ final class LoggedRequest {
         return out.toByteArray();
     }
 
-    /** Old versions of etcd hid passwords when they were applied. */
+    /**
+     * Returns whether a request has a plaintext password. Old versions of etcd hashed passwords only when applying the
+     * entry.
+     */
     private static boolean hasBarePassword(int field, byte[] request) throws InvalidProtocolBufferException {
         if (field == ADD_USER) {
             AuthUserAddRequest added = AuthUserAddRequest.parseFrom(request);

@@ -14,12 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a store can be made of: a backup, or the data directory of an etcd that is stopped. The database of the latter lacks
- * what was written last, which is in its log.
+ * The input of a restore: a backup file, or the data directory of a stopped etcd member. In a data directory, the
+ * latest writes may exist only in the write-ahead log.
  *
- * @param path where it is, for messages
- * @param database the buckets
- * @param rest what has to be applied to them
+ * @param path the location, for error messages
+ * @param database the bbolt database
+ * @param rest the log entries that the database does not include yet
  */
 record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) implements Closeable {
     private static final Path DATABASE = Path.of("member", "snap", "db");
@@ -27,10 +27,10 @@ record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) imple
     private static final int REVISION_BYTES = 17;
 
     /**
-     * Opens a source.
+     * Opens a backup file or an etcd data directory.
      *
-     * @param needsDigest whether a file has to end with one, as snapshots do
-     * @throws IOException if it is damaged, in use, or neither
+     * @param needsDigest whether a file must end with a SHA-256 checksum, as snapshots do
+     * @throws IOException if the source is corrupt, is in use, or is neither a backup nor a data directory
      */
     static RestoreSource open(Path path, boolean needsDigest) throws IOException {
         boolean isDirectory = Files.isDirectory(path);
@@ -82,7 +82,7 @@ record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) imple
         return newest[0];
     }
 
-    /** The revision of a record in the bucket of keys. */
+    /** Returns the main revision from a record key of etcd's {@code key} bucket. */
     static long main(Path path, byte[] revision) throws IOException {
         if (revision.length < REVISION_BYTES) {
             throw new DamagedFileException(
@@ -91,7 +91,7 @@ record RestoreSource(Path path, BoltFile database, List<LoggedEntry> rest) imple
         return ByteBuffer.wrap(revision).getLong();
     }
 
-    /** Whether that record says that a key was deleted. */
+    /** Returns whether a record key of etcd's {@code key} bucket marks a deletion (a tombstone). */
     static boolean isDeletion(byte[] revision) {
         return revision.length > REVISION_BYTES;
     }

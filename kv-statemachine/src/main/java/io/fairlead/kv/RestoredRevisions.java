@@ -8,7 +8,7 @@ package io.fairlead.kv;
  */
 public final class RestoredRevisions {
     private static final long PER_MILLI = 1_000;
-    /** September 2001. No store reaches this revision through writes alone. */
+    /** The clock-based revision for September 2001. No store reaches this revision through writes alone. */
     private static final long FIRST_CLOCK_BASED = 1_000_000_000_000_000L;
 
     private static final long SKIPPED_IF_CLOCK_IS_BEHIND = 1_000_000_000;
@@ -21,9 +21,9 @@ public final class RestoredRevisions {
     }
 
     /**
-     * {@return the revision above which the versions of documents and znodes continue after a restore; 0 if they
-     * continue to count} Without {@link Feature#REVISION_SKIPS}, some members may be of a release that always counts,
-     * unless the revision is clock-based, which such a release cannot have restored.
+     * {@return the revision above which the versions of documents and znodes continue after a restore; 0 if versions
+     * simply keep incrementing} Without {@link Feature#REVISION_SKIPS}, some members may run a release that always
+     * increments. A clock-based revision rules that out, because such a release cannot create one.
      *
      * @param lastSkipped the last revision that the restore has skipped
      */

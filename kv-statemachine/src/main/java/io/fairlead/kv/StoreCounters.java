@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
  * <p><b>Threads:</b> any.
  */
 public final class StoreCounters {
-    /** What is counted. */
+    /** The operations that the store counts. */
     public enum Kind {
         /** Keys that were written. */
         PUTS,

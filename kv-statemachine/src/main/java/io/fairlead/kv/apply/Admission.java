@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Whether a command may be executed at all, asked before its executor.
+ * Checks alarms and permissions before a command is executed.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class Admission {
     private final AlarmTable alarms;
@@ -28,17 +28,17 @@ public final class Admission {
     private final AttachedKeys attached;
     private final Limits limits;
 
-    /** What a command does to the store, as far as that decides who may. */
+    /** The effect of a command on the store, which determines the alarms that block it. */
     public enum Effect {
-        /** Makes it larger: refused when there is no space. */
+        /** The command may enlarge the store. The NOSPACE and CORRUPT alarms block it. */
         GROWS,
-        /** Changes it: refused when members disagree about what it holds. */
+        /** The command changes data without enlarging the store. Only the CORRUPT alarm blocks it. */
         CHANGES,
-        /** Says something about the store, and is never refused. */
+        /** The command changes only metadata, such as alarms or users. No alarm blocks it. */
         REMARKS
     }
 
-    /** Asks what {@code store} has by now; {@code commit} commits that. */
+    /** Creates a checker for the current state of {@code store}. {@code commit} commits the store's pending changes. */
     public Admission(StoreWriter store, Runnable commit) {
         alarms = store.alarms();
         accounts = store.auth().accounts();
@@ -46,12 +46,17 @@ public final class Admission {
         attached = store.leases().attachedKeys(commit);
     }
 
-    /** Tells if the user counts who proposed a command; {@code authRevision} is that of its origin. */
+    /**
+     * Returns whether a command needs a permission check. Internal commands, whose {@code authRevision} is 0, never do.
+     */
     public boolean asks(long authRevision) {
         return authRevision != 0 && accounts.isEnabled();
     }
 
-    /** Why a user may not have a command executed, if so. Whoever may write all keys may not lift its own limits yet. */
+    /**
+     * Returns the error if the user lacks permission for a command. Changing a limit requires the root role, so that a
+     * user who may write all keys cannot raise their own limits.
+     */
     public Optional<KvError> refusal(String user, Need need, MessageLite request) {
         return accounts.refusal(user, need, attached)
                 .or(() -> changesLimits(request) ? accounts.refusal(user, Need.ROOT, attached) : Optional.empty());
@@ -80,7 +85,7 @@ public final class Admission {
                                 }));
     }
 
-    /** Why a command is refused, if so. */
+    /** Returns the error if an active alarm blocks commands with this effect. */
     public Optional<KvError> refusal(Effect effect) {
         RaisedAlarms raised = alarms.raised();
         if (raised.alarms().isEmpty() || effect == Effect.REMARKS) {

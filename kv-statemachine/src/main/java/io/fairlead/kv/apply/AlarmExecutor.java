@@ -16,21 +16,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Raises, lowers and names alarms.
+ * Activates, deactivates and lists alarms.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class AlarmExecutor {
     private static final int ALARMS = 2;
 
     private final StoreWriter store;
 
-    /** Changes go to {@code store}. */
     public AlarmExecutor(StoreWriter store) {
         this.store = store;
     }
 
-    /** Executes a request; the body names the alarms that it changed or asked for. */
+    /** Executes an alarm request. The response lists the alarms that were changed or queried. */
     public KvResult execute(AlarmRequest request) {
         if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
                 || request.getAlarm() == AlarmType.UNRECOGNIZED) {
@@ -99,7 +98,10 @@ public final class AlarmExecutor {
         return KvResult.of(store.keys().revision());
     }
 
-    /** Members whose stores are wrong: an alarm that stops nobody else. */
+    /**
+     * Returns a CORRUPT alarm for each member whose store differs from the majority. These alarms do not block other
+     * members.
+     */
     private List<AlarmMember> differing() {
         return store.comparisons().newest().getDifferingList().stream()
                 .map(member -> AlarmMember.newBuilder()

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Executes an {@link AtomicWriteRequest}. Nothing is committed after its first change: a command that is replayed after a crash
- * would find its compares failing, and leave the rest undone.
+ * Executes an {@link AtomicWriteRequest}. The store must not commit partway through the request: a replay after a crash
+ * would find its comparisons failing, and leave the rest undone.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class AtomicWriteExecutor {
     private static final int MAX_KEY_BYTES = 2 << 20;
@@ -35,7 +35,7 @@ public final class AtomicWriteExecutor {
     private final Runnable commit;
     private final StoredVersion found = new StoredVersion();
 
-    /** Changes go to {@code store}; {@code commit} commits what it has so far. */
+    /** Creates an executor that writes to {@code store}. {@code commit} commits the store's pending changes. */
     public AtomicWriteExecutor(StoreWriter store, KeyExecutor keyExecutor, Runnable commit) {
         this.keyExecutor = keyExecutor;
         this.commit = commit;
@@ -46,10 +46,11 @@ public final class AtomicWriteExecutor {
     }
 
     /**
-     * Executes a write. The result has the body of a {@code TxnResponse} and the last revision that was made.
+     * Executes an atomic write. The result has the body of a {@code TxnResponse} and the last revision that was
+     * created.
      *
-     * @param user who owns the granted leases; empty if authentication is disabled
-     * @param term that of the command's log entry
+     * @param user the owner of the granted leases; empty if authentication is disabled
+     * @param term the term of the command's log entry
      */
     public KvResult execute(AtomicWriteRequest write, String user, long term, int maxAnswerBytes) {
         TxnRequest txn = write.getTxn();
@@ -84,7 +85,10 @@ public final class AtomicWriteExecutor {
         return result.isError() ? KvResult.unanswered(keys.revision()) : KvResult.of(keys.revision(), result.body());
     }
 
-    /** A write that a full store accepts must not fail at a default limit either. */
+    /**
+     * Returns the limits from which a write is exempt. A write that ignores the storage quota must not fail at a
+     * default limit either.
+     */
     private static Exemption exemptionOf(AtomicWriteRequest write) {
         if (!write.getIgnoresQuota()) {
             return Exemption.NONE;
@@ -115,7 +119,10 @@ public final class AtomicWriteExecutor {
                                         && leases.contains(op.getRequestPut().getLease()));
     }
 
-    /** The keys of the leases that can be revoked, before the write changes anything. */
+    /**
+     * Returns the keys of each lease before the write changes anything. Omits leases that are missing or have too many
+     * keys to revoke.
+     */
     private Map<Long, List<byte[]>> attachedKeys(List<Long> ids) {
         if (ids.stream().anyMatch(leases::hasUncommittedKeys)) {
             commit.run();

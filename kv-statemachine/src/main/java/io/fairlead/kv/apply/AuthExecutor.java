@@ -36,10 +36,13 @@ import org.jspecify.annotations.Nullable;
  * Changes users, roles and permissions, by etcd's rules. An API token, and the anonymous callers of a protocol, are each
  * stored as a user without a password, so that backups, limits and permission checks need no separate rules for them.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class AuthExecutor {
-    /** The longest name of a user or a role: it stands in every command of the user, and in the log of the server. */
+    /**
+     * The maximum length of a user or role name. The user name is copied into each of the user's commands, and into the
+     * server log.
+     */
     static final int MAX_NAME_BYTES = 1024;
 
     private static final Comparator<Permission> BY_KEY =
@@ -49,14 +52,13 @@ public final class AuthExecutor {
     private final AuthTable table;
     private final Accounts accounts;
 
-    /** Changes go to {@code store}. */
     public AuthExecutor(StoreWriter store) {
         this.store = store;
         table = store.auth();
         accounts = table.accounts();
     }
 
-    /** Why a change was not made. */
+    /** Aborts an auth change, and carries the error for the client. */
     private static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -72,7 +74,7 @@ public final class AuthExecutor {
         }
     }
 
-    /** Executes a change. */
+    /** Executes a change of users, roles, permissions or the authentication status. */
     public KvResult execute(ChangeAuthRequest request) {
         return execute(() -> change(request));
     }
@@ -98,7 +100,7 @@ public final class AuthExecutor {
         }
     }
 
-    /** Returns whether what users may do is another revision from now on. */
+    /** Applies an auth change. Returns whether the auth revision must be incremented. */
     private boolean change(ChangeAuthRequest request) {
         return switch (request.getChangeCase()) {
             case ENABLE -> enable(request.getEnable().getTokenKey());
@@ -121,7 +123,7 @@ public final class AuthExecutor {
         };
     }
 
-    /** What users may do stays as it is, so this is no new revision: tokens that were given out before are for others. */
+    /** Enables authentication. Returns false because permissions do not change, so the auth revision stays the same. */
     private boolean enable(ByteString tokenKey) {
         if (accounts.isEnabled()) {
             return false;
@@ -265,7 +267,7 @@ public final class AuthExecutor {
         }
         user(name);
         table.removeUser(name);
-        // Otherwise a later user of the same name would inherit the tokens.
+        // Delete the user's API tokens too, or a later user of the same name would inherit them.
         removeUsers(user -> user.getApiToken().getUser().equals(name));
         return true;
     }

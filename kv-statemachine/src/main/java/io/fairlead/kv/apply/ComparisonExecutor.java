@@ -13,10 +13,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges whose store is right: the one that most voters have. The log decides, so all members judge alike, whoever leads
- * meanwhile.
+ * Evaluates corruption checks: the store hash that a majority of the voters report is the correct one. Hashes arrive
+ * through the log, so all members reach the same result, even if the leader changes.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class ComparisonExecutor {
     /** The alarm that stops all writes, because no hash has a majority. */
@@ -26,12 +26,11 @@ public final class ComparisonExecutor {
     private final StoreWriter store;
     private final List<StoreHashRequest> found = new ArrayList<>();
 
-    /** Changes go to {@code store}. */
     public ComparisonExecutor(StoreWriter store) {
         this.store = store;
     }
 
-    /** Begins a comparison; one that is under way is given up. */
+    /** Starts a comparison of store hashes, and cancels any that is in progress. */
     public KvResult begin(CompareStoresRequest request, long index) {
         store.comparisons()
                 .set(withoutHashes()
@@ -41,7 +40,10 @@ public final class ComparisonExecutor {
         return KvResult.of(store.keys().revision());
     }
 
-    /** Cancels the comparison in progress, whose hashes are from before a repair, and requests a new one for an alarm. */
+    /**
+     * Cancels the comparison in progress, whose hashes predate a repair. If the CORRUPT alarm is active, requests a new
+     * comparison to recheck it.
+     */
     public void storesRepaired() {
         boolean hasAlarm = store.alarms().raised().alarms().contains(NO_MAJORITY);
         store.comparisons().set(withoutHashes().setRechecksAlarm(hasAlarm).build());
@@ -54,7 +56,7 @@ public final class ComparisonExecutor {
                 .clearHashes();
     }
 
-    /** Takes what a member has; those of earlier comparisons, and what was said before, change nothing. */
+    /** Records a member's store hash. Duplicates and hashes for earlier comparisons are ignored. */
     public KvResult answer(StoreHashRequest said) {
         StoreComparison before = store.comparisons().newest();
         if (said.getIndex() == before.getIndex()
@@ -87,7 +89,7 @@ public final class ComparisonExecutor {
                         .build());
     }
 
-    /** Nobody can tell who is right: nothing is changed any more until somebody has looked. */
+    /** Raises the CORRUPT alarm because no hash has a majority. Writes are rejected until an operator intervenes. */
     private void raiseAlarm() {
         List<AlarmMember> alarms = new ArrayList<>(store.alarms().raised().alarms());
         if (!alarms.contains(NO_MAJORITY)) {
@@ -102,7 +104,7 @@ public final class ComparisonExecutor {
         store.alarms().set(alarms);
     }
 
-    /** Whoever cannot read its store does not dispute what the others have. */
+    /** Returns whether voters have reported different hashes. Voters that cannot read their store are ignored. */
     private static boolean isDisputed(StoreComparison comparison) {
         return hashesOfVoters(comparison).stream()
                         .map(StoreHashRequest::getHash)
@@ -123,13 +125,13 @@ public final class ComparisonExecutor {
                 .toList();
     }
 
-    /** Whether most voters have reported the same hash in the same comparison. */
+    /** Returns whether a majority of the voters have reported this hash in the same comparison. */
     public static boolean confirms(StoreComparison comparison, StoreHashRequest hash) {
         Long right = rightIn(comparison);
         return right != null && right == hash.getHash() && comparison.getIndex() == hash.getIndex();
     }
 
-    /** What most voters have; null if that is not known, or there is no such thing. */
+    /** Returns the hash that a majority of the voters have reported, or null if there is none so far. */
     private static @Nullable Long rightIn(StoreComparison comparison) {
         List<StoreHashRequest> hashes = hashesOfVoters(comparison);
         for (StoreHashRequest hash : hashes) {
@@ -152,7 +154,7 @@ public final class ComparisonExecutor {
                         .toList();
     }
 
-    /** Which stores were found to be wrong since this was asked before. */
+    /** Returns and clears the store hashes that were found to differ from the majority since the last call. */
     public List<StoreHashRequest> takeFound() {
         if (found.isEmpty()) {
             return List.of();

@@ -16,10 +16,10 @@ import io.fairlead.kv.wire.ProtoWriter;
 import java.util.Optional;
 
 /**
- * Executes what changes keys. Whether a command is executed never depends on how long its answer is: one that is longer
- * than allowed is replaced by {@link KvError#DONE_RESPONSE_TOO_LARGE}.
+ * Executes puts, deletes, transactions and compactions. A command is executed regardless of its response size; an
+ * oversized response is replaced by {@link KvError#DONE_RESPONSE_TOO_LARGE}.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class KeyExecutor {
     private final StoreWriter store;
@@ -28,7 +28,7 @@ public final class KeyExecutor {
     private final Runnable commit;
     private final ProtoWriter out = new ProtoWriter(4 << 10);
 
-    /** Changes go to {@code store}; {@code commit} commits what it has so far. */
+    /** Creates an executor that writes to {@code store}. {@code commit} commits the store's pending changes. */
     public KeyExecutor(StoreWriter store, Runnable commit) {
         this.store = store;
         this.commit = commit;
@@ -64,7 +64,7 @@ public final class KeyExecutor {
         return answer(keys.endWrite());
     }
 
-    /** Compares, then does one thing or the other. */
+    /** Executes a transaction: evaluates its comparisons, then runs the success or the failure branch. */
     public KvResult txn(TxnRequest txn, int maxAnswerBytes) {
         return txn(txn, Exemption.NONE, maxAnswerBytes);
     }
@@ -76,7 +76,7 @@ public final class KeyExecutor {
         }
         keys.counters().add(StoreCounters.Kind.TXNS, 1);
         if (Txns.readsPast(txn) && store.hasUncommitted()) {
-            commit.run(); // the past is read from what is committed
+            commit.run(); // Reads at past revisions see only committed data.
         }
         out.clear(maxAnswerBytes);
         begin(Txns.mayChangeMuch(txn));
@@ -86,7 +86,10 @@ public final class KeyExecutor {
         return wrong.isPresent() ? store.limits().refused(wrong.get()) : answer(revision);
     }
 
-    /** What may change very much goes into the database bit by bit, and must not take half of earlier commands along. */
+    /**
+     * Begins a write. A large write reaches the database in several batches, so earlier commands are committed first:
+     * otherwise a crash could leave them partly stored.
+     */
     private void begin(boolean mayChangeMuch) {
         if (!mayChangeMuch) {
             keys.beginWrite();
@@ -98,7 +101,7 @@ public final class KeyExecutor {
         keys.beginLargeWrite();
     }
 
-    /** Makes the past unreadable. */
+    /** Compacts the history, which makes revisions before the requested one unreadable. */
     public KvResult compact(CompactionRequest compaction) {
         long revision = compaction.getRevision();
         if (revision <= keys.compactedRevision()) {
@@ -119,7 +122,7 @@ public final class KeyExecutor {
             return KvResult.of(revision);
         }
         byte[] body = out.toByteArray();
-        out.clear(0); // or a huge one would be there twice until the next command
+        out.clear(0); // Release the buffer, so that a large response is not kept in memory twice.
         return KvResult.of(revision, body);
     }
 }

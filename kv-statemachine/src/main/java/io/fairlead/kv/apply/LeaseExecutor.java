@@ -17,24 +17,33 @@ import io.fairlead.kv.wire.ProtoWriter;
 import java.util.Optional;
 
 /**
- * Executes what the log says of leases. A lease ends with all its keys in one revision, with two exceptions. One that expires
- * with more than {@value #MAX_EXPIRING_KEYS} goes in parts, since nobody has asked that all others wait for it. And a
- * revocation takes a revision for each {@value #MAX_KEYS} nodes of ZooKeeper's tree, whose parents are changed in memory;
- * after a crash between them the command is applied again, to what is left, with the same result.
+ * Grants, revokes, expires and checkpoints leases. All keys of a lease are deleted in one revision, with two
+ * exceptions.
  *
- * <p><b>Threads:</b> the applier.
+ * <p>A lease that expires with more than {@value #MAX_EXPIRING_KEYS} keys is deleted in parts, so that it does not
+ * delay other writes. A revocation uses one revision per {@value #MAX_KEYS} ZooKeeper nodes, because their parents are
+ * updated in memory. After a crash between these revisions, the replayed command deletes the remaining nodes, with the
+ * same result.
+ *
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class LeaseExecutor {
     /** How many keys a revocation has in memory at a time. */
     static final int MAX_KEYS = 1_000;
 
-    /** So many keys expire in one revision, for which other writes wait some tens of milliseconds. */
+    /**
+     * The maximum number of keys that expire in one revision. Deleting them delays other writes by tens of
+     * milliseconds.
+     */
     static final int MAX_EXPIRING_KEYS = 10_000;
 
-    /** What expires with more keys than that goes in small parts: between them the writes of others have their turn. */
+    /**
+     * The number of keys deleted per command when a lease is too large to expire at once. Other writes run between the
+     * commands.
+     */
     static final int PART_KEYS = 100;
 
-    /** An expiry leaves the rest to the next command once it has deleted so many keys. */
+    /** After deleting this many keys, an expiry command leaves its remaining leases to the next command. */
     static final int ENOUGH_KEYS = 200;
 
     private static final int MAX_KEY_BYTES = 2 << 20;
@@ -48,7 +57,7 @@ public final class LeaseExecutor {
     private final TreeExecutor tree;
     private final Runnable commit;
 
-    /** Changes go to {@code store}; {@code commit} commits what it has so far. */
+    /** Creates an executor that writes to {@code store}. {@code commit} commits the store's pending changes. */
     public LeaseExecutor(StoreWriter store, Runnable commit) {
         keys = store.keys();
         leases = store.leases();
@@ -57,12 +66,17 @@ public final class LeaseExecutor {
         this.commit = commit;
     }
 
-    /** Makes a lease, whose id and time to live whoever proposed it has chosen; {@code user} is empty if users do not count. */
+    /**
+     * Grants a lease with the ID and TTL that the proposer chose. {@code user} is empty if authentication is disabled.
+     */
     public KvResult grant(LeaseGrantRequest request, String user) {
         return grant(request, user, false);
     }
 
-    /** A lease that {@code isExempt}, because it replaces another, is granted even at the cluster's limit. */
+    /**
+     * Grants a lease. If {@code isExempt}, for example because it replaces another lease, the cluster's lease limit
+     * does not apply.
+     */
     KvResult grant(LeaseGrantRequest request, String user, boolean isExempt) {
         long id = request.getID();
         long seconds = request.getTTL();
@@ -105,7 +119,7 @@ public final class LeaseExecutor {
             if (attached.isAll()) {
                 keys.beginWrite();
             } else {
-                commit.run(); // A large write must not take half of earlier commands into the database.
+                commit.run(); // A large write flushes partial batches, which must not contain earlier commands.
                 keys.beginLargeWrite();
             }
             while (!attached.isAll() && !TreeExecutor.hasNodes(attached.keys())) {
@@ -122,13 +136,13 @@ public final class LeaseExecutor {
     }
 
     /**
-     * Ends leases whose time is over, one revision each; those that are gone already are passed over. What a leader has
-     * decided has no effect in the term of another, who has given the leases more time.
+     * Expires leases, one revision each, and skips those that no longer exist. The request has no effect in another
+     * term, because a new leader has extended the leases.
      *
-     * <p>Nothing is committed between the leases: after a crash the command would find others to be the first ones, and
-     * would come further than on other members.
+     * <p>The store must not commit between the leases. A replay after a crash would skip the deleted ones, and so
+     * expire more leases within its key budget than other members did.
      *
-     * @param term that of the command's log entry
+     * @param term the term of the command's log entry
      */
     public KvResult expire(ExpireLeasesRequest request, long term) {
         if (request.getTerm() != term) {
@@ -182,9 +196,9 @@ public final class LeaseExecutor {
     }
 
     /**
-     * Notes what is left of leases.
+     * Records the remaining TTL of leases.
      *
-     * @param term that of the command's log entry
+     * @param term the term of the command's log entry
      */
     public KvResult checkpoint(CheckpointLeasesRequest request, long term) {
         if (request.getTerm() != term) {

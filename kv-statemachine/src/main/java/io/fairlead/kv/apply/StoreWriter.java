@@ -19,10 +19,10 @@ import io.fairlead.kv.table.MemberTable;
 import java.util.List;
 
 /**
- * Everything that commands change: the keys and the tables beside them. What changes from one {@link #commit} to the next
- * becomes one write batch, with the log entry that it comes from, and one view.
+ * Holds all state that commands change: the keys and the unversioned tables. Each {@link #commit} writes the pending
+ * changes and the applied index as one RocksDB batch, and creates a new read view.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class StoreWriter {
     private final KvDatabase db;
@@ -39,7 +39,7 @@ public final class StoreWriter {
     private long appliedIndex;
     private long appliedTerm;
 
-    /** Goes on where the database ends. */
+    /** Creates a writer that continues from the state stored in the database. */
     public StoreWriter(KvDatabase db, KvOptions options) {
         this.db = db;
         batch = db.newBatch();
@@ -64,32 +64,28 @@ public final class StoreWriter {
         }
     }
 
-    /** The versions of keys. */
     public MvccWriter keys() {
         return keys;
     }
 
-    /** The leases, and which keys are attached to them. */
     public LeaseTable leases() {
         return leases;
     }
 
-    /** The raised alarms. */
     public AlarmTable alarms() {
         return alarms;
     }
 
-    /** What members say about themselves. */
+    /** Returns the table of the names and client URLs that members have published. */
     public MemberTable members() {
         return members;
     }
 
-    /** What members have said of their stores. */
+    /** Returns the table of the store hashes that members have reported. */
     public ComparisonTable comparisons() {
         return comparisons;
     }
 
-    /** Users and roles. */
     public AuthTable auth() {
         return auth;
     }
@@ -99,43 +95,45 @@ public final class StoreWriter {
         return featureLevel;
     }
 
-    /** How much there may be, and is. */
+    /** Returns the table of limits and their current usage. */
     public LimitTable limits() {
         return limits;
     }
 
-    /** When revisions were made. */
+    /** Returns the table of the creation times of revisions. */
     public RevisionTimes times() {
         return times;
     }
 
-    /** The last log entry whose changes are here, committed or not. */
+    /** Returns the index of the last applied log entry, whose changes may not be committed to the database yet. */
     public long appliedIndex() {
         return appliedIndex;
     }
 
-    /** Notes which log entry the changes so far come from. */
+    /** Records the index and term of the last applied log entry. */
     public void applied(long index, long term) {
         appliedIndex = index;
         appliedTerm = term;
     }
 
-    /** Bytes that wait for the next commit, about. */
+    /** Returns the approximate size of the changes that wait for the next commit. */
     public int uncommittedBytes() {
         return batch.sizeBytes();
     }
 
-    /** Tells if something waits for the next commit. */
     public boolean hasUncommitted() {
         return batch.count() > 0 || keys.hasUncommitted();
     }
 
-    /** The state after the last commit, for publication. */
+    /** Returns the read view of the last commit. */
     public View committed() {
         return keys.committed();
     }
 
-    /** Writes everything since the last commit as one batch. Returns the view of it, which is yet to be published. */
+    /**
+     * Writes all changes since the last commit as one batch. Returns the new view, which the caller must publish to
+     * readers.
+     */
     public View commit() {
         keys.write();
         limits.write();
@@ -148,17 +146,17 @@ public final class StoreWriter {
         return keys.freeze(state, tables());
     }
 
-    /** What was changed up to the last {@link #commit} since this was asked before. */
+    /** Returns and clears the key changes that were committed since the last call. */
     public ChangeBatch takeChanges() {
         return keys.takeChanges();
     }
 
-    /** Which leases were granted and ended since this was asked before, in their order. */
+    /** Returns and clears the lease grants and removals since the last call, in order. */
     public List<LeaseChange> takeLeaseChanges() {
         return leases.takeChanges();
     }
 
-    /** What tables hold in memory, for the next view. Leases are on disk, where the view finds them. */
+    /** Returns the in-memory tables for the next view. Leases are not included, because views read them from disk. */
     private List<Object> tables() {
         return List.of(alarms.raised(), members.named(), comparisons.newest(), featureLevel.current());
     }

@@ -29,9 +29,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the writes of ZooKeeper's clients, a revision each.
+ * Executes the writes of ZooKeeper clients, each in its own revision.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class TreeExecutor {
     private static final int ENOUGH_BYTES = 8 << 20;
@@ -43,7 +43,6 @@ public final class TreeExecutor {
     private final StoredVersion found = new StoredVersion();
     private final TreeEdit.Stored stored;
 
-    /** Changes go to {@code store}. */
     public TreeExecutor(StoreWriter store) {
         this.store = store;
         keys = store.keys();
@@ -68,10 +67,10 @@ public final class TreeExecutor {
     }
 
     /**
-     * Answers with the body of a {@code TreeResponse}, if the command {@code isAwaited}. Writes that have no result in it were not
-     * tried, since those before them were enough for one command.
+     * Executes ZooKeeper writes until the size budget of one command is used up. If {@code isAwaited}, the result has
+     * the body of a {@code TreeResponse}; writes that are missing from it were not attempted.
      *
-     * @param user who has sent the writes; empty for the server, or if authentication is disabled
+     * @param user the user who sent the writes; empty for the server, or if authentication is disabled
      */
     public KvResult execute(TreeRequest request, String user, boolean isAwaited) {
         String writer = store.featureLevel().supports(Feature.RESOURCE_GRANTS) ? user : "";
@@ -113,7 +112,10 @@ public final class TreeExecutor {
         keys.endWrite();
     }
 
-    /** What a client has sent on a connection that it has left must not happen behind what it sends on the next. */
+    /**
+     * Returns the ZooKeeper error code if the session has expired or moved, otherwise 0. Writes from a client's old
+     * connection must not be applied after those from its new one.
+     */
     private int refusal(TreeRequest request) {
         long session = request.getSession();
         if (session == 0) {
@@ -140,7 +142,7 @@ public final class TreeExecutor {
         return null;
     }
 
-    /** The write under way has deleted the keys of a lease: the parents of ephemeral nodes among them change with it. */
+    /** Updates the parents of the ephemeral nodes that the current write has deleted with their lease. */
     void deleted(List<byte[]> gone) {
         TreeEdit edit = new TreeEdit(stored, keys.revision(), TreeRequest.getDefaultInstance(), false);
         for (byte[] key : gone) {
@@ -152,7 +154,7 @@ public final class TreeExecutor {
         store(edit);
     }
 
-    /** Tells if {@link #deleted} has anything to do for these keys. */
+    /** Returns whether any of the keys stores a ZooKeeper node. */
     static boolean hasNodes(List<byte[]> keys) {
         return keys.stream().anyMatch(key -> TreePaths.pathOf(key) != null);
     }
@@ -168,7 +170,10 @@ public final class TreeExecutor {
         });
     }
 
-    /** A value that somebody has put there by hand may name any owner; a key is attached only to a lease that is there. */
+    /**
+     * Returns the lease of an ephemeral node, or 0 if it does not exist. A node written directly through the etcd API
+     * may name any owner.
+     */
     private long ownerOf(Znode node) {
         return node.getOwner() != 0 && leases.find(node.getOwner()) != null ? node.getOwner() : 0;
     }

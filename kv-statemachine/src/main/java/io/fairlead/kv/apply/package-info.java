@@ -1,7 +1,7 @@
 /**
- * Executes commands, one class for each family of them. Internal.
+ * Executes commands, with one executor class for each family of commands. Internal.
  *
- * <p>Belongs to the applier.
+ * <p>Only the applier thread uses this package.
  */
 @NullMarked
 package io.fairlead.kv.apply;

@@ -8,16 +8,16 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What several ranges have together. Immutable. */
+/** An immutable union of key ranges. */
 final class KeyRanges {
-    /** In their order; between two of them is at least one key that none has. */
+    /** The ranges in key order. They neither overlap nor touch. */
     private final List<KeyRange> ranges;
 
     private KeyRanges(List<KeyRange> ranges) {
         this.ranges = ranges;
     }
 
-    /** All keys that are in one of the ranges. */
+    /** Returns the union of the given ranges. */
     static KeyRanges union(Collection<KeyRange> ranges) {
         List<KeyRange> sorted = ranges.stream()
                 .filter(range -> !range.isEmpty())
@@ -46,7 +46,7 @@ final class KeyRanges {
         return end != null && Arrays.compareUnsigned(end, other) < 0;
     }
 
-    /** Tells if every key that can be in a range is in these. */
+    /** Returns whether this union contains every possible key of {@code range}. */
     boolean cover(KeyRange range) {
         KeyRange around = around(range.from());
         if (around == null) {
@@ -56,7 +56,10 @@ final class KeyRanges {
         return end == null || (range.to() != null && Arrays.compareUnsigned(range.to(), end) <= 0);
     }
 
-    /** Tells if every key of a lease is in these. Looks for no more keys than there are ranges, or keys. */
+    /**
+     * Returns whether this union contains every key of a lease. It needs about one lookup per range, however many keys
+     * the lease has.
+     */
     boolean coverKeysOf(long lease, AttachedKeys attached) {
         byte[] from = {};
         while (true) {
@@ -75,7 +78,7 @@ final class KeyRanges {
         }
     }
 
-    /** Returns the parts of a range that are in these, in key order. */
+    /** Returns the intersection of this union with {@code range}, in key order. */
     List<KeyRange> within(KeyRange range) {
         List<KeyRange> parts = new ArrayList<>();
         for (int i = Math.max(0, countStartingUpTo(range.from()) - 1); i < ranges.size(); i++) {
@@ -93,7 +96,7 @@ final class KeyRanges {
         return parts;
     }
 
-    /** Returns whether at least one key of a range is in these. */
+    /** Returns whether this union overlaps {@code range}. */
     boolean meet(KeyRange range) {
         int next = countStartingUpTo(range.from());
         return !range.isEmpty()
@@ -101,7 +104,7 @@ final class KeyRanges {
                         || (next < ranges.size() && ranges.get(next).meets(range)));
     }
 
-    /** The range that has a key; null if none does. */
+    /** Returns the range that contains {@code key}, or null if there is none. */
     private @Nullable KeyRange around(byte[] key) {
         int count = countStartingUpTo(key);
         KeyRange last = count == 0 ? null : ranges.get(count - 1);

@@ -5,14 +5,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Cuts what is written into pieces of equal length; the last one may be shorter. */
+/** An output stream that splits its data into chunks of equal size. The last chunk may be shorter. */
 public final class Blobs extends OutputStream {
     private final int blobBytes;
     private List<byte[]> whole = new ArrayList<>();
     private byte[] begun;
     private int length;
 
-    /** Pieces of so many bytes. */
     public Blobs(int blobBytes) {
         this.blobBytes = blobBytes;
         begun = new byte[blobBytes];
@@ -40,7 +39,7 @@ public final class Blobs extends OutputStream {
         }
     }
 
-    /** Nothing more comes: what is begun is the last piece. */
+    /** Ends the stream. Any buffered bytes become the last chunk. */
     @Override
     public void close() {
         if (length > 0) {
@@ -49,12 +48,11 @@ public final class Blobs extends OutputStream {
         }
     }
 
-    /** Tells if there is a whole piece. */
     public boolean hasAny() {
         return !whole.isEmpty();
     }
 
-    /** Takes the whole pieces. */
+    /** Returns and removes the completed chunks. */
     public List<byte[]> take() {
         List<byte[]> taken = whole;
         whole = new ArrayList<>();

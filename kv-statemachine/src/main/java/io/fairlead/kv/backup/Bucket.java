@@ -5,14 +5,13 @@ import java.io.IOException;
 
 /** One of the buckets of etcd's database. Read once, from front to back. */
 public interface Bucket {
-    /** {@return its name} */
     String name();
 
     /**
-     * Writes the next records.
+     * Writes the bucket's next records.
      *
-     * @param maxBytes after how much to stop: the last record may exceed it
-     * @return whether there may be more
+     * @param maxBytes the size at which to stop; the last record may exceed it
+     * @return whether more records may follow
      */
     boolean writeTo(BoltWriter out, int maxBytes) throws IOException;
 }

@@ -18,7 +18,7 @@ import java.util.List;
 public final class EtcdBuckets {
     /** The field of {@code leasepb.Lease} that holds the owner. etcd has no such field, and ignores it. */
     public static final int LEASE_OWNER_FIELD = 1000;
-    /** The version of etcd that introduced what is in here. */
+    /** The etcd storage version whose format these buckets have. */
     public static final String STORAGE_VERSION = "3.6.0";
 
     /** The key in the bucket {@code meta} that holds the feature level. etcd ignores it. */
@@ -29,11 +29,11 @@ public final class EtcdBuckets {
     private EtcdBuckets() {}
 
     /**
-     * What a view has, in the order in which a file has it. The version of the cluster is left out: a cluster that is
-     * restored finds its own, and older members would refuse to take part in one of 3.6.
+     * Returns the buckets for a view of the store, in file order. The cluster version is omitted: a restored cluster
+     * determines its own, and older etcd members would refuse to join a 3.6 cluster.
      *
-     * @param view held by whoever reads the buckets
-     * @param members who belongs to the cluster
+     * @param view must stay retained while the buckets are read
+     * @param members the members of the cluster
      */
     public static List<Bucket> of(View view, List<Member> members) {
         AuthState[] auth = {AuthState.newBuilder().setRevision(1).build()};

@@ -5,7 +5,7 @@ import io.fairlead.kv.mvcc.KeptChanges;
 import io.fairlead.kv.mvcc.View;
 import java.io.IOException;
 
-/** All versions of all keys, by their revisions. */
+/** The {@code key} bucket of etcd's database: all versions of all keys, ordered by revision. */
 final class KeyBucket implements Bucket {
     private final KeptChanges changes;
 

@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The leases by their ids. These are numbers with a sign for us, and bytes for bbolt, which has negative ones last. */
+/**
+ * The {@code lease} bucket of etcd's database. The store orders lease IDs as signed numbers, but bbolt orders them as
+ * bytes, so negative IDs are written last.
+ */
 final class LeaseBucket implements Bucket {
     private static final int USUAL_BYTES = 32;
 
@@ -56,7 +59,10 @@ final class LeaseBucket implements Bucket {
         return hasMore;
     }
 
-    /** A {@code leasepb.Lease}. One that has expired, and is there until its keys are gone, has a second left. */
+    /**
+     * Encodes a {@code leasepb.Lease}. An expired lease whose keys are still being deleted gets a remaining TTL of 1
+     * second.
+     */
     private static byte[] value(Lease lease) {
         ProtoWriter out = new ProtoWriter(USUAL_BYTES);
         out.int64(1, lease.id());

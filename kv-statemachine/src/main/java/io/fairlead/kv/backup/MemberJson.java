@@ -4,7 +4,7 @@ import io.fairlead.kv.proto.Member;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What etcd keeps as JSON: its members, and which of them vote. */
+/** Encodes the member records and the Raft configuration, which etcd stores as JSON. */
 final class MemberJson {
     private MemberJson() {}
 
@@ -23,7 +23,7 @@ final class MemberJson {
         return json.append('}').toString();
     }
 
-    /** A {@code raftpb.ConfState}. */
+    /** Returns the voters and learners as the JSON of etcd's {@code raftpb.ConfState}. */
     static String confState(List<Member> members) {
         String learners = ids(members, true);
         return "{\"voters\":[" + ids(members, false) + "]"

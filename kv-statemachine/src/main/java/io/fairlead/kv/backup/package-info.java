@@ -1,7 +1,7 @@
 /**
- * The store as an etcd would have it in its database: bucket by bucket, out of one view. Internal.
+ * Converts one consistent view of the store to the buckets of etcd's database. Internal.
  *
- * <p>Buckets belong to whoever reads them, one thread at a time.
+ * <p>A bucket may be used by one thread at a time.
  */
 @NullMarked
 package io.fairlead.kv.backup;

@@ -14,18 +14,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads a file of bbolt that nobody writes to: the database of an etcd that is stopped, or a snapshot of it, with or without
- * the digest behind it.
+ * Reads a bbolt file that is not being written: the database of a stopped etcd member, or a snapshot, with or without a
+ * trailing checksum.
  *
- * <p><b>Threads:</b> one at a time. <b>Memory:</b> a page for each level of a bucket's tree, and the longest value.
+ * <p><b>Threads:</b> one at a time. <b>Memory:</b> one page per tree level, plus the largest value.
  *
- * <p><b>Failure:</b> {@link DamagedFileException} as soon as something is met that cannot be. What is not looked at is not
- * checked, and values may be anything: that they are as they were {@link #checkDigest} says.
+ * <p><b>Failure:</b> throws {@link DamagedFileException} on an invalid structure. Only the pages that are read are
+ * validated, and only {@link #checkDigest} detects corrupt values.
  */
 public final class BoltFile implements Closeable {
     private static final int META_BYTES = Format.HEADER_BYTES + Meta.BYTES;
 
-    /** Sizes of a page that are tried when the first one cannot tell. */
+    /** The smallest page size to try when the first meta page is corrupt. */
     private static final int MIN_PAGE_BYTES = 512;
 
     private static final int MAX_PAGE_BYTES = 64 << 10;
@@ -46,7 +46,6 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    /** Opens a file. */
     public static BoltFile open(Path path) throws IOException {
         FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
         boolean isOpen = false;
@@ -80,7 +79,7 @@ public final class BoltFile implements Closeable {
         throw damaged("its first meta page is invalid (" + problem + "), and so is the second");
     }
 
-    /** Reads one of the first pages; what is behind the end of the file is zero. */
+    /** Reads a meta page. Bytes past the end of the file are returned as zeros. */
     private byte[] readMeta(long offset) throws IOException {
         return read(offset, (int) Math.max(0, Math.min(META_BYTES, channel.size() - offset)), META_BYTES);
     }
@@ -100,12 +99,12 @@ public final class BoltFile implements Closeable {
         return new DamagedFileException(path, problem);
     }
 
-    /** How long the database is, without what may stand behind it. */
+    /** Returns the size of the database's pages, excluding trailing data such as a checksum. */
     public long bytes() {
         return meta.pages() * meta.pageBytes();
     }
 
-    /** The names of all buckets, in their order. */
+    /** Returns the names of all buckets, in sorted order. */
     public List<String> buckets() throws IOException {
         List<String> names = new ArrayList<>();
         walk(page(meta.root()), (leaf, element, key) -> {
@@ -115,7 +114,7 @@ public final class BoltFile implements Closeable {
         return names;
     }
 
-    /** Shows the records of a bucket in the order of their keys; none if there is no such bucket. */
+    /** Visits the records of a bucket in key order. Does nothing if the bucket does not exist. */
     public void read(String bucket, Visitor visitor) throws IOException {
         byte[] name = bucket.getBytes(StandardCharsets.UTF_8);
         walk(page(meta.root()), (leaf, element, key) -> {
@@ -135,9 +134,9 @@ public final class BoltFile implements Closeable {
         });
     }
 
-    /** Sees one record after the other. */
+    /** Receives the records of a bucket in key order. */
     public interface Visitor {
-        /** Returns false to stop. The arrays belong to the visitor. */
+        /** Receives a record, and may keep the arrays. Returns false to stop the iteration. */
         boolean visit(byte[] key, byte[] value) throws IOException;
     }
 
@@ -145,7 +144,7 @@ public final class BoltFile implements Closeable {
         new TreeWalk(this::page, visitor).run(root);
     }
 
-    /** Where a bucket begins: on a page of its own, or, if it is small, behind its name. */
+    /** Returns the root page of a bucket. A small bucket has this page inline, after its header. */
     private StoredPage root(String bucket, byte[] value) throws IOException {
         if (value.length < Format.BUCKET_BYTES) {
             throw damaged("the header of bucket " + bucket + " has only " + value.length + " bytes");
@@ -176,9 +175,9 @@ public final class BoltFile implements Closeable {
     }
 
     /**
-     * Compares what a snapshot has behind its pages, the SHA-256 of all before it, with what is there. Reads the whole file.
+     * Verifies the SHA-256 checksum at the end of a snapshot, by reading the whole file.
      *
-     * @return false if there is none, since the file is no snapshot
+     * @return false if the file has no checksum, and so is not a snapshot
      */
     public boolean checkDigest() throws IOException {
         MessageDigest sha256 = sha256();

@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a file from front to back, in the order of buckets and of their keys. Its first pages tell where the last ones
- * are, so all is written twice: the first time to nowhere, for the {@link Layout}. So a file of any length needs neither
- * memory nor room on a disk.
+ * Writes a bbolt file sequentially, in bucket and key order. The meta pages at the start refer to the last pages, so
+ * the caller writes everything twice: the first pass discards its output and computes the {@link Layout}. No temporary
+ * file is needed.
  *
- * <p><b>Threads:</b> one at a time. <b>Memory:</b> a page for each level of a bucket's tree, and the longest value.
+ * <p><b>Threads:</b> one at a time. <b>Memory:</b> one page per tree level, plus the largest value.
  */
 public final class BoltWriter {
     private final PageWriter out;
@@ -19,7 +19,9 @@ public final class BoltWriter {
     private byte[] bucketName = {};
     private @Nullable Tree bucket;
 
-    /** Writes what was measured before, all of it once more. */
+    /**
+     * Creates a writer for the second pass, which must write the same records as the pass that computed {@code layout}.
+     */
     public BoltWriter(OutputStream target, Layout layout) throws IOException {
         this.layout = layout;
         out = new PageWriter(target);
@@ -30,12 +32,12 @@ public final class BoltWriter {
         out.write(new PageBuffer(Format.FREE_LIST));
     }
 
-    /** Writes to nowhere, to find the layout. */
+    /** Creates a writer for the first pass, which discards its output and only computes the layout. */
     public static BoltWriter measuring() throws IOException {
         return new BoltWriter(OutputStream.nullOutputStream(), Layout.UNKNOWN);
     }
 
-    /** Begins the next bucket, behind the one before. */
+    /** Begins a bucket. Buckets must be written in name order. */
     public void beginBucket(String name) {
         if (bucket != null) {
             throw new IllegalStateException("the current bucket has not been ended");
@@ -47,19 +49,18 @@ public final class BoltWriter {
     /**
      * Writes the bucket's next record.
      *
-     * @param key 1 to 32,768 bytes, behind the one before; belongs to this from here on
+     * @param key 1 to 32,768 bytes, greater than the previous key; the writer keeps the array
      * @param value an array that begins with the value
-     * @param valueLength how long that is
+     * @param valueLength the length of the value
      */
     public void put(byte[] key, byte[] value, int valueLength) throws IOException {
         bucket().add(0, key, value, valueLength);
     }
 
-    /** Ends the bucket. */
     public void endBucket() throws IOException {
         Tree written = bucket();
         byte[] value;
-        if (written.isEmpty()) { // has its page in its value, as bbolt writes small buckets
+        if (written.isEmpty()) { // Store an empty leaf page inline, as bbolt does for small buckets.
             value = new byte[Format.BUCKET_BYTES + Format.HEADER_BYTES];
             Format.putLong(value, Format.BUCKET_BYTES + 8, Format.LEAF);
         } else {
@@ -77,7 +78,7 @@ public final class BoltWriter {
         return bucket;
     }
 
-    /** Ends the file. */
+    /** Writes the remaining pages and returns the file's layout. */
     public Layout finish() throws IOException {
         if (bucket != null) {
             throw new IllegalStateException("the current bucket has not been ended");

@@ -4,10 +4,11 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The branch pages of one level of a tree, and of all above it: they say with which key each page below begins.
+ * Writes the branch pages of one B+tree level, and creates the levels above it. A branch holds the first key of each
+ * child page.
  *
- * <p>No branch has one child alone, since bbolt stops the program that deletes much below such a one. So the newest child
- * is not put down before it is clear which one comes behind it.
+ * <p>Every branch needs at least two children, or bbolt can panic when keys below it are deleted. The latest child is
+ * therefore held back until the next one is known.
  */
 final class Branches {
     private final PageWriter out;
@@ -21,7 +22,7 @@ final class Branches {
         this.out = out;
     }
 
-    /** The next page below. */
+    /** Adds the next child page, whose first key is {@code key}. */
     void add(byte[] key, long child) throws IOException {
         if (newestKey != null) {
             if (page.count() >= 2 && !page.hasRoom(2, (long) newestKey.length + key.length)) {
@@ -47,10 +48,10 @@ final class Branches {
         above.add(firstKey, out.write(page));
     }
 
-    /** There are no more pages below. Returns the number of the tree's root. */
+    /** Writes the remaining branch pages, and returns the page ID of the tree's root. */
     long finish() throws IOException {
         if (page.count() == 0 || newestKey == null) {
-            return newest; // one page needs no branch
+            return newest; // A single child page is the root itself, and needs no branch.
         }
         put(newestKey);
         write();

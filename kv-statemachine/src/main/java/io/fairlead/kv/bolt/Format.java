@@ -5,12 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * How a file looks: pages, each with its number (8 bytes), flags (2), count of elements (2) and how many pages follow that
- * belong to it (4). Behind that stand the elements, 16 bytes each, and then their keys and values. All integers are
- * little-endian.
+ * The bbolt file format. Each page starts with its ID (8 bytes), flags (2), element count (2) and number of overflow
+ * pages (4). The elements follow, 16 bytes each, and then their keys and values. All integers are little-endian.
  */
 final class Format {
-    /** The size of a page in files that are written here; others may have another one. */
+    /** The page size of the files that this package writes. Files that it reads may use another size. */
     static final int PAGE_BYTES = 4096;
 
     static final int HEADER_BYTES = 16;
@@ -21,7 +20,7 @@ final class Format {
     static final int META = 4;
     static final int FREE_LIST = 16;
 
-    /** The flag of a leaf's element whose value is a bucket: the number of its root (8) and a sequence (8). */
+    /** Marks a leaf element whose value is a bucket header: the root page ID (8 bytes) and a sequence number (8). */
     static final int IS_BUCKET = 1;
 
     static final int BUCKET_BYTES = 16;

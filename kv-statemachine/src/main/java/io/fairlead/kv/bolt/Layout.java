@@ -1,15 +1,15 @@
 package io.fairlead.kv.bolt;
 
 /**
- * What has to be known of a file before its first byte is written.
+ * The properties of a bbolt file that must be known before its meta pages are written.
  *
- * @param root the page at which the list of buckets begins
- * @param pages how many pages there are
+ * @param root the ID of the root page of the bucket list
+ * @param pages the total number of pages
  */
 public record Layout(long root, long pages) {
     static final Layout UNKNOWN = new Layout(0, 0);
 
-    /** How long the file is. */
+    /** Returns the file size. */
     public long bytes() {
         return pages * Format.PAGE_BYTES;
     }

@@ -1,17 +1,16 @@
 package io.fairlead.kv.bolt;
 
 /**
- * What stands on each of the first two pages: where everything begins. The one with the higher transaction counts, unless
- * it is damaged.
+ * The contents of a bbolt meta page. A file starts with two, and the valid one with the higher transaction ID applies.
  *
- * @param pageBytes the size of a page
- * @param root the page at which the list of buckets begins
- * @param freeList the page with the numbers of unused pages; -1 if they are not written down
- * @param pages how many pages there are, used or not
- * @param transaction the write that has left this
+ * @param pageBytes the page size
+ * @param root the ID of the root page of the bucket list
+ * @param freeList the ID of the page that lists unused pages; -1 if that list is not stored
+ * @param pages the total number of pages, including unused ones
+ * @param transaction the ID of the transaction that wrote this meta page
  */
 record Meta(int pageBytes, long root, long freeList, long pages, long transaction) {
-    /** Behind the page's header. */
+    /** The size of the meta record, excluding the page header. */
     static final int BYTES = 64;
 
     private static final int MAGIC = 0xED0CDAED;
@@ -20,7 +19,7 @@ record Meta(int pageBytes, long root, long freeList, long pages, long transactio
     private static final int MIN_PAGE_BYTES = 512;
     private static final int MAX_PAGE_BYTES = 64 << 10;
 
-    /** A whole page with this on it. */
+    /** Encodes this record as a complete meta page. */
     byte[] toPage() {
         byte[] page = new byte[pageBytes];
         Format.putHeader(page, transaction % 2, Format.META, 0, 0);
@@ -36,7 +35,7 @@ record Meta(int pageBytes, long root, long freeList, long pages, long transactio
         return page;
     }
 
-    /** Says why these bytes are no such page; empty if they are one. */
+    /** Returns why the bytes are not a valid meta page, or an empty string if they are valid. */
     static String problem(byte[] page) {
         int at = Format.HEADER_BYTES;
         if (Format.getInt(page, at) != MAGIC) {
@@ -53,7 +52,7 @@ record Meta(int pageBytes, long root, long freeList, long pages, long transactio
         return isSize ? "" : "invalid page size of " + Integer.toUnsignedString(pageBytes) + " bytes";
     }
 
-    /** Reads what {@link #problem} has nothing against. */
+    /** Decodes a meta page that has passed {@link #problem}. */
     static Meta read(byte[] page) {
         int at = Format.HEADER_BYTES;
         return new Meta(
@@ -64,7 +63,7 @@ record Meta(int pageBytes, long root, long freeList, long pages, long transactio
                 Format.getLong(page, at + 48));
     }
 
-    /** FNV-1a. */
+    /** Computes the 64-bit FNV-1a checksum of a meta record. */
     private static long checksum(byte[] page, int from) {
         long hash = 0xCBF29CE484222325L;
         for (int i = from; i < from + CHECKSUM; i++) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** A page that is being filled. One that has got more than fits on a page goes on on those behind it. */
+/** Builds one bbolt page. Contents that exceed the page size continue on overflow pages. */
 final class PageBuffer {
     private static final byte[] PADDING = new byte[Format.PAGE_BYTES];
     private static final int KEPT_BYTES = 64 << 10;
@@ -15,7 +15,7 @@ final class PageBuffer {
     private int count;
     private int dataBytes;
 
-    /** An empty leaf or branch. */
+    /** Creates an empty page of the given type, such as leaf or branch. */
     PageBuffer(int type) {
         this.type = type;
     }
@@ -24,7 +24,7 @@ final class PageBuffer {
         return count;
     }
 
-    /** Tells if there is room for that many elements, with so many bytes of keys and values, on one page. */
+    /** Returns whether additional elements, with {@code bytes} of keys and values, fit without an overflow page. */
     boolean hasRoom(int more, long bytes) {
         return Format.HEADER_BYTES + (long) (count + more) * Format.ELEMENT_BYTES + dataBytes + bytes
                 <= Format.PAGE_BYTES;
@@ -68,16 +68,16 @@ final class PageBuffer {
     }
 
     /**
-     * Writes the page, and is empty again.
+     * Writes the page and clears this buffer.
      *
-     * @return how many pages it has taken
+     * @return the number of pages written, including overflow pages
      */
     long writeTo(OutputStream out, long id) throws IOException {
         int head = elementAt(count);
         long pages = ((long) head + dataBytes + Format.PAGE_BYTES - 1) / Format.PAGE_BYTES;
         Format.putHeader(elements, id, type, count, (int) (pages - 1));
         int position = type == Format.LEAF ? 4 : 0;
-        // what an element has begins behind the last one, and is found from its own place
+        // Keys and values follow the last element. Make each offset relative to its own element, as bbolt requires.
         for (int i = 0; i < count; i++) {
             int field = elementAt(i) + position;
             Format.putInt(elements, field, Format.getInt(elements, field) + head - elementAt(i));

@@ -3,7 +3,7 @@ package io.fairlead.kv.bolt;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Writes pages one behind the other, and gives them their numbers. */
+/** Writes pages sequentially and assigns their IDs. */
 final class PageWriter {
     private final OutputStream out;
     private long pages;
@@ -12,7 +12,7 @@ final class PageWriter {
         this.out = out;
     }
 
-    /** How many pages there are so far: the number of the next one. */
+    /** Returns the number of pages written, which is also the ID of the next page. */
     long pages() {
         return pages;
     }
@@ -24,7 +24,7 @@ final class PageWriter {
         return id;
     }
 
-    /** Writes a page that is finished. */
+    /** Writes a page that is already encoded. */
     void write(byte[] page) throws IOException {
         out.write(page);
         pages++;

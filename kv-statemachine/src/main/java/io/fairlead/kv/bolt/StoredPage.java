@@ -3,14 +3,14 @@ package io.fairlead.kv.bolt;
 import java.io.IOException;
 
 /**
- * A branch or a leaf as it was found, with the pages that go on with it. Whatever it says of places and lengths is checked
- * before anything is read there.
+ * A branch or leaf page read from a bbolt file, with its overflow pages. Offsets and lengths are validated before they
+ * are used.
  */
 final class StoredPage {
-    /** Room for the header and as many elements as there can be: what is behind it is read when it is asked for. */
+    /** The size of a page header plus the largest possible element table. Data past this size is read on demand. */
     static final int MAX_HEAD_BYTES = Format.HEADER_BYTES + 0xFFFF * Format.ELEMENT_BYTES;
 
-    /** Far more than etcd takes from anybody; a damaged length may say anything. */
+    /** Limits the allocation that a corrupt length can cause. etcd accepts only much smaller values. */
     private static final int MAX_VALUE_BYTES = 64 << 20;
 
     private final Source source;
@@ -18,21 +18,21 @@ final class StoredPage {
     private final byte[] head;
     private final long bytes;
 
-    /** Where the rest of a page is. */
+    /** Provides the bytes of a page on demand. */
     interface Source {
-        /** Reads from a place of the page on. */
+        /** Reads {@code length} bytes at an offset within the page. */
         byte[] read(long offset, int length) throws IOException;
 
-        /** What is to be thrown when something is wrong. */
+        /** Creates the exception that reports a corrupt page. */
         DamagedFileException damaged(String problem);
     }
 
     /**
-     * Looks at a page.
+     * Wraps a page and validates its header.
      *
-     * @param name what to call it when something is wrong with it
-     * @param head how it begins, with all of its elements
-     * @param bytes how long it is, with the pages that go on with it
+     * @param name identifies the page in error messages
+     * @param head the start of the page, including all elements
+     * @param bytes the size of the page, including overflow pages
      */
     StoredPage(Source source, String name, byte[] head, long bytes) throws DamagedFileException {
         this.source = source;
@@ -64,7 +64,7 @@ final class StoredPage {
         return Format.HEADER_BYTES + number * Format.ELEMENT_BYTES;
     }
 
-    /** The page that an element of a branch leads to. */
+    /** Returns the ID of the child page that a branch element points to. */
     long child(int number) {
         return Format.getLong(head, elementAt(number) + 8);
     }

@@ -3,7 +3,7 @@ package io.fairlead.kv.bolt;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** A tree of pages, written while its elements come in the order of their keys. */
+/** Writes a B+tree of pages from elements that arrive in key order. */
 final class Tree {
     private final PageWriter out;
     private final PageBuffer leaf = new PageBuffer(Format.LEAF);
@@ -21,7 +21,7 @@ final class Tree {
         return isEmpty;
     }
 
-    /** Adds an element behind all others. */
+    /** Appends an element, whose key must be greater than all previous keys. */
     void add(int flags, byte[] key, byte[] value, int valueLength) throws IOException {
         if (key.length == 0 || key.length > Format.MAX_KEY_BYTES) {
             throw new IllegalArgumentException(
@@ -45,7 +45,7 @@ final class Tree {
         branches.add(firstKey, out.write(leaf));
     }
 
-    /** There are no more elements. Returns the number of the root, which is an empty leaf if there were none. */
+    /** Writes the remaining pages and returns the root page ID. The root of an empty tree is an empty leaf. */
     long finish() throws IOException {
         writeLeaf();
         return branches.finish();

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the elements of a tree in the order of their keys. A page is refused unless all its keys are where its parent
- * says, so none is met twice, however damaged the file is.
+ * Visits the elements of a B+tree in key order. A page is rejected unless its keys are within the bounds set by its
+ * parent, so even a corrupt file cannot cause a loop.
  */
 final class TreeWalk {
-    /** More levels than a tree can have whose branches have two children. */
+    /** No valid tree reaches this depth, because each branch has at least two children. */
     private static final int MAX_DEPTH = 64;
 
     private final Pages pages;
@@ -20,9 +20,9 @@ final class TreeWalk {
         StoredPage page(long id) throws IOException;
     }
 
-    /** Sees one element after the other. */
+    /** Receives the leaf elements of a tree in key order. */
     interface Visitor {
-        /** Returns false to stop. */
+        /** Receives a leaf element. Returns false to stop the traversal. */
         boolean visit(StoredPage leaf, int element, byte[] key) throws IOException;
     }
 
@@ -35,7 +35,10 @@ final class TreeWalk {
         walk(root, new byte[0], null, 0);
     }
 
-    /** Visits what is below a page, whose keys must lie between two others. Returns false if that was enough. */
+    /**
+     * Visits the subtree of a page, whose keys must be in {@code [from, to)}. Returns false if the visitor stopped the
+     * traversal.
+     */
     private boolean walk(StoredPage page, byte[] from, byte @Nullable [] to, int depth) throws IOException {
         if (depth > MAX_DEPTH) {
             throw page.damaged("is " + depth + " levels deep");

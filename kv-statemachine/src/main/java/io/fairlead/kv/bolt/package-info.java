@@ -1,8 +1,8 @@
 /**
- * Files of bbolt, the database that etcd keeps its state in: written from front to back in bounded memory, and read with
- * suspicion. Knows nothing of what is in them. Internal.
+ * Reads and writes files of bbolt, etcd's storage engine, without interpreting their records. Writing is sequential and
+ * uses bounded memory; reading validates the file structure. Internal.
  *
- * <p>Writers and files belong to whoever made them.
+ * <p>The classes are not thread-safe.
  */
 @NullMarked
 package io.fairlead.kv.bolt;

@@ -3,19 +3,22 @@ package io.fairlead.kv.comparison;
 import java.time.Duration;
 
 /**
- * When members compare their stores.
+ * The schedule of corruption checks, in which members compare their store hashes.
  *
- * @param interval how often; zero for never
- * @param isAtStart whether this member asks for it when it starts
- * @param behindCompactions how soon behind a compaction, and how often at most; zero for never
+ * @param interval the time between periodic checks; zero disables them
+ * @param isAtStart whether this member requests a check at startup
+ * @param behindCompactions the minimum time between the checks that follow compactions; zero disables them
  */
 public record ComparisonTimes(Duration interval, boolean isAtStart, Duration behindCompactions) {
-    /** While some store is known to differ: it may have been refilled. */
+    /**
+     * The check interval while a member's store is known to differ. It is short, to detect soon that the member has
+     * resynchronized.
+     */
     static final Duration WHILE_DIFFERING = Duration.ofMinutes(1);
 
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
-    /** How long nobody need look whether it is time. */
+    /** Returns how often to poll whether a corruption check is due. */
     Duration pause() {
         Duration pause = LONGEST_PAUSE;
         for (Duration each : new Duration[] {interval, behindCompactions}) {
@@ -27,11 +30,11 @@ public record ComparisonTimes(Duration interval, boolean isAtStart, Duration beh
     }
 
     /**
-     * Tells if it is time.
+     * Returns whether a corruption check is due.
      *
-     * @param nanos since the last comparison, or since this member has started
-     * @param hasCompacted whether history was compacted since
-     * @param isAnyDiffering whether the store of some member differed then
+     * @param nanos the time since the last check, or since startup
+     * @param hasCompacted whether history was compacted in that time
+     * @param isAnyDiffering whether the last check found a member whose store differs
      */
     boolean isDue(long nanos, boolean hasCompacted, boolean isAnyDiffering) {
         return isOver(interval, nanos)

@@ -23,16 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the members compare their stores now and then. The leader puts the question into the log, so that all hash the same
- * state; each puts its hash there as well, and what most of them have is right.
+ * Runs periodic corruption checks. The leader proposes a comparison entry, so that all members hash the state at the
+ * same log index. Each member then proposes its hash, and the majority's hash is considered correct.
  *
- * <p><b>Threads:</b> a worker of its own, which hashes; {@code onDiffering} is called on the applier.
+ * <p><b>Threads:</b> hashes on its own worker thread; {@code onMismatch} is called on the applier thread.
  */
 public final class StoreComparer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreComparer.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** A new comparison cancels the previous one, so this is longer than it takes to hash a large store. */
+    /**
+     * The interval between attempts to verify a snapshot. A new comparison cancels the previous one, so this exceeds
+     * the time to hash a large store.
+     */
     private static final long VERIFICATION_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final RaftGroup<KvResult> group;
@@ -48,13 +51,16 @@ public final class StoreComparer implements AutoCloseable {
     private volatile long comparedIndex;
     private long recheckedTerm;
     private long nextVerificationNanos;
-    /** What was said of this store: what is found about another one is about a former life. */
+    /**
+     * The last hash that this process reported. A mismatch for any other hash of this member is replayed from before a
+     * restart.
+     */
     private volatile @Nullable StoreHashRequest answered;
 
     /**
-     * Begins at once.
+     * Creates a comparer and starts it.
      *
-     * @param onDiffering told when most members have another store than this one; must not block
+     * @param onDiffering called when this member's store differs from the majority; must not block
      */
     public StoreComparer(
             RaftGroup<KvResult> group,
@@ -87,18 +93,18 @@ public final class StoreComparer implements AutoCloseable {
                 store.compactedRevision() != comparedCompaction,
                 !store.differingMembers().isEmpty());
         if (isDue && group.status().role() == Role.LEADER) {
-            var unused = compare(); // If it fails, it is still due the next time.
+            var unused = compare(); // A failed proposal is retried at the next poll.
         }
         worker.schedule(times.pause().toNanos(), this::look);
     }
 
     /**
-     * A store that cannot be read is wrong like any other, so a comparison shows if most members have what is missing here.
-     * This one may be what keeps them from comparing: when it leads, and somebody needs a snapshot of the damaged files.
+     * Requests a comparison if a local store file is corrupt, to find out whether the majority has intact data. A
+     * leader first transfers leadership: it cannot send snapshots of corrupt files, which could block the comparison.
      */
     private void lookForDamage() {
         if (group.isStopped()) {
-            return; // The store is closed.
+            return; // Stopping the group has closed the store.
         }
         if (!store.isDamaged()) {
             verifySnapshot();
@@ -108,7 +114,7 @@ public final class StoreComparer implements AutoCloseable {
         LOG.error("corrupt file detected in this member's store; requesting a data comparison so that it can"
                 + " resynchronize from its peers");
         if (group.status().role() == Role.LEADER) {
-            var unused = group.transferLeadership(0); // If nobody can take it, it is still better than none.
+            var unused = group.transferLeadership(0); // If the transfer fails, keep leading rather than have no leader.
         }
         compareSoon();
         worker.schedule(ComparisonTimes.WHILE_DIFFERING.toNanos(), this::lookForDamage);
@@ -124,14 +130,17 @@ public final class StoreComparer implements AutoCloseable {
             var unused = group.propose(
                     KvCommand.encode(KvCommand.Kind.SET_TOKEN_KEY, KvCommand.Origin.NONE, TokenKeys.request(store)));
         } else if (status.role() == Role.LEADER && status.term() != recheckedTerm && store.awaitsAlarmRecheck()) {
-            recheckedTerm = status.term(); // A further request would cancel the hashing.
+            recheckedTerm = status.term(); // Once per term: a new comparison cancels the running one.
             LOG.info("all members now have the same token key; the CORRUPT alarm is cleared if their stores agree");
             compareSoon();
         }
         worker.schedule(PAUSE_NANOS, this::repairTokenKey);
     }
 
-    /** Releases whose snapshots cannot be checked on arrival could also leave out the last writes. */
+    /**
+     * Verifies a snapshot from an earlier release by comparing hashes. Such a snapshot cannot be checked on arrival,
+     * and may lack the last writes.
+     */
     private void verifySnapshot() {
         StoreHashRequest own = answered;
         if (own != null && store.isUnverified()) {
@@ -148,7 +157,7 @@ public final class StoreComparer implements AutoCloseable {
         }
     }
 
-    /** As soon as there is a leader who takes it. */
+    /** Proposes a comparison, and retries until a leader accepts it. */
     private void compareSoon() {
         if (group.status().leader() == 0) {
             worker.schedule(PAUSE_NANOS, this::compareSoon);
@@ -195,7 +204,7 @@ public final class StoreComparer implements AutoCloseable {
 
     private void answer(StoreHashRequest hash) {
         if (hash.getIndex() != comparedIndex) {
-            return; // Another comparison has begun.
+            return; // A newer comparison has made this hash obsolete.
         }
         var unused = group.propose(KvCommand.encode(KvCommand.Kind.STORE_HASH, KvCommand.Origin.NONE, hash))
                 .handle((done, failure) -> {
@@ -219,7 +228,7 @@ public final class StoreComparer implements AutoCloseable {
         }
     }
 
-    /** Called on the applier. */
+    /** Receives comparison events from the store, on the applier thread. */
     private final class Listener implements ComparisonListener {
         @Override
         public void asked(FrozenStore frozen) {

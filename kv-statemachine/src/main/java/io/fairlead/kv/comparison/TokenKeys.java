@@ -29,7 +29,10 @@ public final class TokenKeys {
         return state.getEnabled() && !state.getTokenKeyShared() && store.supports(Feature.SHARED_TOKEN_KEY);
     }
 
-    /** Uses this member's key if it has one, so that an upgrade of a healthy cluster invalidates no token. */
+    /**
+     * Returns a request that sets the token key. It uses this member's key if there is one, so that upgrading a healthy
+     * cluster invalidates no token.
+     */
     public static SetTokenKeyRequest request(KvStore store) {
         ByteString own = store.accounts().state().getTokenKey();
         return SetTokenKeyRequest.newBuilder()

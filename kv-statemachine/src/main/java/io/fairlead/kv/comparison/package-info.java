@@ -1,6 +1,4 @@
-/**
- * How members find out whether their stores are still equal.
- */
+/** The periodic corruption check, in which members compare the hashes of their stores. Internal. */
 @NullMarked
 package io.fairlead.kv.comparison;
 

@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A quorum's word that nobody was elected behind the leader of one term, and how old it is. {@link LeaseKeeper} says why a
- * renewal may rest on one that is {@linkplain #isRecent recent}.
+ * Tracks when a quorum last confirmed this member's leadership in one term. {@link LeaseKeeper} explains why a
+ * {@linkplain #isRecent recent} confirmation is sufficient to renew a lease.
  *
- * <p><b>Threads:</b> the keeper's worker.
+ * <p><b>Threads:</b> the lease worker thread only.
  */
 final class Confirmation {
     /** A quorum that responds but commits nothing for this long has stalled disks, and clients cannot use it. */
@@ -27,14 +27,17 @@ final class Confirmation {
     private final long term;
     private final long recentNanos;
 
-    /** By the member's own clock, not by that of the leases: this one must see a pause. */
+    /**
+     * When the last successful confirmation was requested. Uses the monotonic clock, because the lease clock does not
+     * count process pauses.
+     */
     private long askedNanos;
 
     private long commitIndex;
     private long committedNanos;
     private boolean isOver;
 
-    /** There is none yet; each will be recent for {@code recentNanos} from when it was asked for. */
+    /** Starts unconfirmed. Each confirmation counts as recent for {@code recentNanos} after it was requested. */
     Confirmation(RaftGroup<?> group, Worker worker, Clock clock, QuorumClock leaseClock, long term, long recentNanos) {
         this.leaseClock = leaseClock;
         committedNanos = clock.nanoTime();
@@ -46,12 +49,12 @@ final class Confirmation {
         askedNanos = clock.nanoTime() - recentNanos;
     }
 
-    /** This member leads no longer. */
+    /** Invalidates all confirmations, because this member is no longer the leader. */
     void end() {
         isOver = true;
     }
 
-    /** Tells if the last one is recent, and this member has applied all that it has committed since. */
+    /** Returns whether a quorum has recently confirmed this leader, and all committed entries are applied. */
     boolean isRecent() {
         RaftStatus status = group.status();
         return clock.nanoTime() - askedNanos < recentNanos
@@ -59,7 +62,10 @@ final class Confirmation {
                 && status.appliedIndex() >= status.commitIndex();
     }
 
-    /** Asks for a new one. {@code then} is told why there is none, or null; all that was committed before is applied then. */
+    /**
+     * Confirms leadership with a read barrier. The callback receives the failure, or null once all previously committed
+     * entries are applied.
+     */
     void renew(Consumer<@Nullable Throwable> then) {
         long now = clock.nanoTime();
         var unused = group.readBarrier(Consistency.LINEARIZABLE).handle((index, failure) -> {
@@ -68,7 +74,10 @@ final class Confirmation {
         });
     }
 
-    /** A member that no longer leads may have its barrier from the new leader. */
+    /**
+     * Records a completed read barrier. Returns an error if this member has lost leadership, because the barrier may
+     * then have come from the new leader.
+     */
     private @Nullable Throwable accept(long asked) {
         RaftStatus status = group.status();
         if (!leads(status)) {

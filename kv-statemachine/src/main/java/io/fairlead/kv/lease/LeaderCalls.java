@@ -22,32 +22,39 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries this member's calls to whoever leads, this member perhaps. One question is under way at a time; what arrives
- * meanwhile goes with the next one. What a leader did not answer is asked again until the call's time is over: asking
- * twice does no harm.
+ * Sends this member's lease calls to the leader, which may be this member. One request is in flight at a time, and
+ * calls that arrive meanwhile are batched into the next. Calls are safe to repeat, so they are retried until they time
+ * out.
  *
- * <p><b>Threads:</b> {@link #call} and {@link #close}, any; the rest the keeper's worker.
+ * <p><b>Threads:</b> any thread may use {@link #call} and {@link #close}; everything else runs on the lease worker
+ * thread.
  */
 final class LeaderCalls {
-    /** How many calls may wait; more are refused. With its client's request, each takes up to 1 KiB of the heap. */
+    /**
+     * The maximum number of pending calls; further calls are rejected. Each takes up to 1 KiB of heap, including its
+     * client's request.
+     */
     static final int MAX_CALLS = (int) Math.min(200_000, Runtime.getRuntime().maxMemory() / 4096);
 
     /**
-     * The shortest time from one question that takes other members to the next. Each costs members some wake-ups,
-     * which are most of what a renewal costs; and nobody renews a lease of seconds for milliseconds.
+     * The minimum interval between lease requests that involve other members. Batching saves thread wake-ups, which are
+     * the main cost of a renewal, and the delay is negligible for a TTL of seconds.
      */
     private static final long GATHER_NANOS = 2_000_000;
 
-    /** The same behind a question for several calls: then it is no single client that waits for one after the other. */
+    /**
+     * The longer batching interval after a request with several calls, which shows that clients are renewing
+     * concurrently.
+     */
     private static final long BUSY_GATHER_NANOS = 3_000_000;
 
-    /** How long to wait before what was not answered is asked again. */
+    /** The delay before a failed lease call is retried. */
     private static final long PAUSE_NANOS = 20_000_000;
 
     /** A request that was lost in an outage must not hold up renewals for the whole request timeout. */
     private static final long REPEAT_NANOS = 1_000_000_000;
 
-    /** Calls end at most this part of their time late. */
+    /** Deadlines are checked at least this many times per timeout period. */
     private static final int LATENESS = 16;
 
     private final Way way;
@@ -56,7 +63,7 @@ final class LeaderCalls {
     private final long timeoutNanos;
     private final Queue<Call> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
-    /** Whether the worker looks for calls by itself, so that nobody needs to wake it for one more. */
+    /** Whether the worker will poll the queue again, so that a new call does not need to wake it. */
     private final AtomicBoolean awake = new AtomicBoolean();
 
     private final ArrayDeque<Call> again = new ArrayDeque<>();
@@ -70,7 +77,7 @@ final class LeaderCalls {
     private volatile boolean closed;
     private @Nullable RaftException lastFailure;
 
-    /** Calls last {@code timeoutNanos} at most. */
+    /** Creates a batcher whose calls fail after at most {@code timeoutNanos}. */
     LeaderCalls(Way way, Worker worker, Clock clock, long timeoutNanos) {
         this.way = way;
         this.worker = worker;
@@ -79,15 +86,15 @@ final class LeaderCalls {
         this.nextAskNanos = clock.nanoTime();
     }
 
-    /** How questions get to the leader. */
+    /** Delivers lease requests to the leader. */
     interface Way {
         CompletionStage<ByteBuffer> ask(ByteBuffer question);
 
-        /** Tells if a renewal would be answered just now without any other member. */
+        /** Returns whether a renewal can currently be served without contacting another member. */
         boolean isLocal();
     }
 
-    /** Somebody waits for the time that a lease has. */
+    /** A pending renewal or TTL query for one lease. */
     static final class Call {
         private final long lease;
         private final boolean renewal;
@@ -109,7 +116,7 @@ final class LeaderCalls {
         }
     }
 
-    /** Asks the leader about a lease, and to renew it if {@code renewal}. */
+    /** Requests the TTL of a lease from the leader, which first renews the lease if {@code renewal} is true. */
     CompletionStage<TimeToLive> call(long lease, boolean renewal) {
         if (waiting.incrementAndGet() > MAX_CALLS) {
             waiting.decrementAndGet();
@@ -128,7 +135,7 @@ final class LeaderCalls {
         return call.answer.minimalCompletionStage();
     }
 
-    /** Fails all calls, and those that are yet to come; the worker is closed. */
+    /** Fails all pending and future calls. The worker must already be closed. */
     void close() {
         closed = true;
         asked.forEach(this::failStopped);
@@ -146,7 +153,7 @@ final class LeaderCalls {
         fail(call, new GroupStoppedException("this member has stopped processing lease requests", Effect.UNKNOWN));
     }
 
-    /** Asks what waits, unless a question is under way or the last one was only just asked. */
+    /** Sends the pending calls, unless a request is in flight or the batching interval has not elapsed. */
     private void ask() {
         if (!asked.isEmpty() || gathers || !hasCalls()) {
             return;
@@ -186,7 +193,7 @@ final class LeaderCalls {
         }
     }
 
-    /** Tells if there are calls to ask the leader about; if not, the next call wakes the worker. */
+    /** Returns true if calls are ready to send. Otherwise marks the worker idle, so that the next call wakes it. */
     private boolean hasCalls() {
         if (arrived.isEmpty() && (rests || again.isEmpty())) {
             awake.set(false);
@@ -267,7 +274,7 @@ final class LeaderCalls {
         again.forEach(call -> endIfLate(call, now));
         for (Call call : arrived) {
             if (!endIfLate(call, now)) {
-                break; // the others came later
+                break; // Calls are in arrival order, so the rest have later deadlines.
             }
         }
         if (!asked.isEmpty() && now - askedNanos >= REPEAT_NANOS) {

@@ -20,22 +20,27 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader writes into the log about leases: which have expired, and what is left of those that are not renewed.
- * One batch is under way at a time, and behind each comes a rest: as long as it took, and up to three times as long while others
- * write, who so have most of the time however many leases expire at once. A batch keeps the applier busy for about a
- * millisecond.
+ * Proposes lease expiries and checkpoints of remaining TTLs on the leader. One batch is in flight at a time, and takes
+ * about 1 ms to apply. Each batch is followed by a pause as long as it took, or up to three times as long while clients
+ * are writing, so that a mass expiry cannot starve other writes.
  *
- * <p><b>Threads:</b> the keeper's worker.
+ * <p><b>Threads:</b> the lease worker thread only.
  */
 final class LeaseEnds implements LeaseTimes.Visitor {
-    /** How often the clocks are looked at. */
+    /** The interval at which the leader checks lease deadlines. */
     static final long TICK_NANOS = 250_000_000;
 
-    /** Confirmations arrive unevenly, and a held lease must be due at the next one. */
+    /**
+     * Shortens a suspension of expiry slightly, so that the lease is due at the next tick even if that tick comes
+     * early.
+     */
     private static final long JITTER_MILLIS = 20;
 
     private static final long RETRY_NANOS = 500_000_000;
-    /** What takes longer is the network's or the disks' time, not that of others' writes. */
+    /**
+     * Caps the extra pause between expiry batches. Longer batch latencies come from the network or the disks, not from
+     * competing writes.
+     */
     private static final long MAX_EXTRA_REST_NANOS = 10_000_000;
 
     private static final int MAX_EXPIRED = 50;
@@ -52,7 +57,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     private final LeaseBrake brake;
     private ExpireLeasesRequest.Builder expired = ExpireLeasesRequest.newBuilder();
     private CheckpointLeasesRequest.Builder noted = CheckpointLeasesRequest.newBuilder();
-    /** How far the log would be if nobody else had written since the last batch. */
+    /** The applied index to expect if no client has written since the last batch. */
     private long ownIndex;
 
     private boolean underWay;
@@ -94,7 +99,7 @@ final class LeaseEnds implements LeaseTimes.Visitor {
         times.visit(nowMillis, this);
         CompletionStage<KvResult> last = null;
         if (noted.getCheckpointsCount() > 0) {
-            last = propose(KvCommand.Kind.LEASE_CHECKPOINT, noted.build()); // if it fails, there will be another one
+            last = propose(KvCommand.Kind.LEASE_CHECKPOINT, noted.build()); // A later checkpoint replaces a failed one.
         }
         ExpireLeasesRequest ends = expired.build();
         if (ends.getIDsCount() > 0) {
@@ -134,7 +139,10 @@ final class LeaseEnds implements LeaseTimes.Visitor {
                         .getExpired();
     }
 
-    /** Notes what is left of all that are silent, for the next leader; completes when the log has it. */
+    /**
+     * Checkpoints the remaining TTL of leases that were not renewed recently, for the next leader. Completes when the
+     * entry is applied.
+     */
     CompletionStage<Boolean> noteSilent() {
         noted = CheckpointLeasesRequest.newBuilder().setTerm(term);
         times.visitSilent(leaseClock.confirmedMillis(), MAX_NOTED_AT_ONCE, this);
@@ -163,10 +171,10 @@ final class LeaseEnds implements LeaseTimes.Visitor {
     }
 
     /**
-     * Takes back what the log says is left of leases that have been renewed since.
+     * Clears the TTL checkpoints of leases that have since been renewed.
      *
-     * @param notes as the log has them
-     * @return completes when this member has applied it
+     * @param notes the checkpoints as recorded in the log
+     * @return a stage that completes when this member has applied the change
      */
     CompletionStage<Boolean> clearNotes(List<LeaseCheckpoint> notes) {
         CheckpointLeasesRequest.Builder cleared =

@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseKeeper implements AutoCloseable {
     private static final Duration MAX_CONFIRMATION_GAP = Duration.ofNanos(2 * LeaseEnds.TICK_NANOS);
 
-    /** Enough for a member to repeat a request that the outage has lost. */
+    /** The minimum grace period after an outage. It lets members resend the renewals that were lost. */
     private static final long MIN_GRACE_MILLIS = 1_500;
 
     private final RaftGroup<KvResult> group;

@@ -18,16 +18,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Runs the clocks of all leases while this member leads, in one term, and answers what members ask about them. Leases
- * are read from the store bit by bit; one that is asked for before its turn is read at once.
+ * Runs the timers of all leases during one term of leadership, and serves renewals and TTL queries. Leases are loaded
+ * from the store in batches; a lease that is requested earlier is loaded on demand.
  *
- * <p><b>Threads:</b> the keeper's worker.
+ * <p><b>Threads:</b> the lease worker thread only.
  */
 final class LeaseLeader {
-    /** Reading so many leases holds up renewals by about a millisecond. */
+    /** The number of leases loaded per batch. One batch delays renewals by about 1 ms. */
     private static final int LOADED_AT_ONCE = 1_000;
 
-    /** A confirmation is recent for this part of an election timeout. */
+    /** A leadership confirmation counts as recent for the election timeout divided by this number. */
     private static final int RECENT_PARTS = 8;
 
     private final KvStore store;
@@ -39,12 +39,15 @@ final class LeaseLeader {
     private final long graceMillis;
     private final LeaseBrake brake;
 
-    /** Leases whose renewals wait for a write that was decided because they were idle. */
+    /** The leases with an idle-timeout write in flight. Their renewals wait until that write completes. */
     private final Set<Long> fenced = new HashSet<>();
 
     private boolean over;
 
-    /** Leads from now on; every lease gets an election timeout and a little more on top of what it has left. */
+    /**
+     * Starts the lease timers of a new leader. Each lease gets its remaining TTL plus slightly more than one election
+     * timeout.
+     */
     LeaseLeader(
             RaftGroup<KvResult> group,
             KvStore store,
@@ -67,7 +70,10 @@ final class LeaseLeader {
         tick();
     }
 
-    /** Does not wait for the previous confirmation, so that a distant quorum still responds once per tick. */
+    /**
+     * Confirms leadership, then proposes due expiries. Ticks may overlap, so that even a distant quorum responds once
+     * per tick.
+     */
     private void tick() {
         if (!over) {
             worker.schedule(LeaseEnds.TICK_NANOS, this::tick);
@@ -79,14 +85,14 @@ final class LeaseLeader {
         }
     }
 
-    /** Leads no longer. */
+    /** Stops the lease timers when this member loses leadership. */
     void end() {
         over = true;
         confirmation.end();
         ends.stop();
     }
 
-    /** Leaves word for the next leader of those that have been silent for a while. */
+    /** Checkpoints the remaining TTL of leases that were not renewed recently, for the next leader. */
     CompletionStage<Boolean> noteSilent() {
         return ends.noteSilent();
     }
@@ -109,7 +115,10 @@ final class LeaseLeader {
         }
     }
 
-    /** A lease that another leader has renewed last, as far as this one can know just now. */
+    /**
+     * Starts the timer of a stored lease and returns its slot. Assumes that the previous leader may have renewed the
+     * lease just now.
+     */
     private int add(Lease lease) {
         long most = lease.isExpired() ? 0 : lease.remainingSeconds() * 1000 + graceMillis;
         long left = Math.min(most, brake.leftMillis(lease.id()));
@@ -117,7 +126,7 @@ final class LeaseLeader {
         return times.put(lease.id(), lease.grantedSeconds(), noted, clock.millis() + left);
     }
 
-    /** Leases were granted or ended, in this order. */
+    /** Starts the timers of granted leases and removes those of ended leases, in order. */
     void onChanges(List<LeaseChange> changes) {
         for (LeaseChange change : changes) {
             if (change.isEnd()) {
@@ -129,7 +138,7 @@ final class LeaseLeader {
         }
     }
 
-    /** See {@link LeaseKeeper#ifIdle}. */
+    /** Performs a write if a lease has not been renewed for {@code idleMillis}. See {@link LeaseKeeper#ifIdle}. */
     void ifIdle(long id, long idleMillis, Supplier<CompletionStage<?>> write, CompletableFuture<Long> result) {
         if (completeUnlessIdle(id, clock.millis() - idleMillis, result)) {
             return;
@@ -144,7 +153,10 @@ final class LeaseLeader {
         });
     }
 
-    /** Completes {@code result} and returns true, unless a write is due for a lease that is idle since {@code sinceMillis}. */
+    /**
+     * Returns false if the lease has been idle since {@code sinceMillis} and the caller should start its write.
+     * Otherwise completes {@code result} and returns true.
+     */
     private boolean completeUnlessIdle(long id, long sinceMillis, CompletableFuture<Long> result) {
         int slot = times.find(id);
         if (slot < 0) {
@@ -163,7 +175,10 @@ final class LeaseLeader {
         return left > 0;
     }
 
-    /** A write that has failed may still be committed. Once a later entry of this term is applied, it no longer can. */
+    /**
+     * Unblocks renewals once the outcome of {@code write} is final. A failed write may still commit, until a later
+     * entry of this term is applied.
+     */
     private void unfenceAfter(CompletionStage<?> write, long id, CompletableFuture<Long> result) {
         var unused = write.whenComplete((any, failure) -> worker.execute(() -> {
             if (failure == null || over) {
@@ -175,14 +190,14 @@ final class LeaseLeader {
         }));
     }
 
-    /** Tells if renewals are answered without a word to other members just now. */
+    /** Returns whether leadership was confirmed recently enough to serve renewals without contacting other members. */
     boolean isConfirmed() {
         return confirmation.isRecent();
     }
 
     /**
-     * Answers a question, once it is certain that nobody else led when it came; or only just before, if all that it asks for
-     * is more time for leases that are known here.
+     * Responds to a lease request once a quorum has confirmed that this member was the leader when it arrived. A recent
+     * earlier confirmation suffices if the request only renews known leases.
      */
     void answer(Question question, CompletableFuture<ByteBuffer> answer) {
         long now = clock.millis();
@@ -196,7 +211,8 @@ final class LeaseLeader {
             }
         }
         if (onlyRenews && confirmation.isRecent()) {
-            worker.execute(() -> answerNow(question, now, answer)); // behind the news of leases that were revoked
+            // Queued, so that pending revocations are seen first.
+            worker.execute(() -> answerNow(question, now, answer));
             return;
         }
         confirmation.renew(failure -> {
@@ -234,7 +250,7 @@ final class LeaseLeader {
         });
     }
 
-    /** {@code obsolete} gets what the log says of a renewed lease, if anything. */
+    /** Renews or queries one lease. If a renewed lease has a TTL checkpoint, adds it to {@code obsolete}. */
     private TimeToLive answer(long id, boolean isRenewal, long asked, List<LeaseCheckpoint> obsolete) {
         int slot = times.find(id);
         if (slot < 0) {
@@ -253,7 +269,8 @@ final class LeaseLeader {
         if (hasExpired(slot, now) || fenced.contains(id)) {
             return TimeToLive.ENDING;
         }
-        renew(slot, asked); // It may have been unknown when the question came, or over, and is held by the brake since.
+        // Renew again: on arrival the lease may have been unloaded, or expired and not yet suspended.
+        renew(slot, asked);
         long noted = times.notedSeconds(slot);
         if (noted != 0) {
             obsolete.add(LeaseCheckpoint.newBuilder()

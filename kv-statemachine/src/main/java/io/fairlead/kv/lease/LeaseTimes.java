@@ -3,15 +3,15 @@ package io.fairlead.kv.lease;
 import java.util.Arrays;
 
 /**
- * When each lease expires, for a million of them and more. A lease has a slot of three longs in a page; an open hash
- * table of slot numbers finds it by its id. Each page knows when the first of its leases needs to be looked at, or
- * earlier: so that renewing is one write, and looking for what is due passes over nearly all pages.
+ * Stores the deadlines of millions of leases compactly. Each lease has a slot of three longs in a page, and an
+ * open-addressing hash table maps IDs to slots. Each page keeps a lower bound of its earliest due time, so a renewal is
+ * a single write and a scan skips almost all pages.
  *
- * <p>A lease needs to be looked at when it expires, and before that when what is left of it should be noted in the log:
- * after half of what it had left, but no sooner than {@value #MIN_NOTE_SECONDS} s and, once it was noted, no later than
- * {@value #MAX_NOTE_SECONDS} s after the last time. A lease that is renewed every third of its time never gets there.
+ * <p>A lease is due when it expires or needs a TTL checkpoint. It needs a checkpoint after half of its remaining time,
+ * but after no less than {@value #MIN_NOTE_SECONDS} s, and at most {@value #MAX_NOTE_SECONDS} s after its previous
+ * checkpoint. A lease that is renewed every third of its TTL never needs one.
  *
- * <p><b>Threads:</b> the keeper's worker. <b>Memory:</b> 24 bytes for each lease and 5 to 11 in the hash table.
+ * <p><b>Threads:</b> the lease worker thread only. <b>Memory:</b> 24 bytes per lease, plus 5 to 11 in the hash table.
  */
 final class LeaseTimes {
     static final int MIN_NOTE_SECONDS = 5;
@@ -22,7 +22,10 @@ final class LeaseTimes {
     private static final int PAGE_MASK = PAGE_SLOTS - 1;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A lease's third long: granted seconds (34 bits), noted remaining seconds (29), whether it is ending (1). */
+    /**
+     * A lease's state is packed into a long: granted seconds (34 bits), checkpointed seconds (29), and the ending flag
+     * (1).
+     */
     private static final int GRANTED_SHIFT = 30;
 
     private static final int NOTED_SHIFT = 1;
@@ -38,7 +41,9 @@ final class LeaseTimes {
     private int firstFree = -1;
     private int nextPage;
 
-    /** {@code seed} makes the places of ids in the hash table unforeseeable for those who choose the ids. */
+    /**
+     * Creates an empty table. {@code seed} randomizes the hash, so that clients cannot choose lease IDs that collide.
+     */
     LeaseTimes(long seed) {
         this.seed = seed;
     }
@@ -47,19 +52,19 @@ final class LeaseTimes {
         final long[] ids = new long[PAGE_SLOTS];
         final long[] expiries = new long[PAGE_SLOTS];
         final long[] states = new long[PAGE_SLOTS];
-        /** No lease of the page needs to be looked at before. */
+        /** No lease in this page is due before this time, in milliseconds. */
         long due = NEVER;
     }
 
-    /** Is shown what needs to be done. */
+    /** Receives the leases that have expired or need a TTL checkpoint. */
     interface Visitor {
-        /** The lease's time is over; it is {@linkplain #isEnding ending} from here on. */
+        /** Called when a lease has expired. The lease is now marked as {@linkplain #isEnding ending}. */
         void expired(long id);
 
-        /** What is left of the lease should stand in the log. */
+        /** Called when the remaining TTL of a lease should be checkpointed in the log. */
         void noted(long id, long remainingSeconds);
 
-        /** Tells if it can be shown more. */
+        /** Returns whether the visitor accepts more leases. */
         boolean isReady();
     }
 
@@ -74,10 +79,10 @@ final class LeaseTimes {
     }
 
     /**
-     * Adds a lease, or gives one a new life.
+     * Adds a lease, or resets an existing one.
      *
-     * @param notedSeconds what the log says is left of it; 0 if that is all
-     * @return its slot
+     * @param notedSeconds the checkpointed remaining TTL; 0 if there is no checkpoint
+     * @return the lease's slot
      */
     int put(long id, long grantedSeconds, long notedSeconds, long expiryMillis) {
         int place = placeOf(id);
@@ -99,7 +104,7 @@ final class LeaseTimes {
         return slot;
     }
 
-    /** Forgets a lease, if it is there. */
+    /** Removes a lease if it is present. */
     void remove(long id) {
         int place = placeOf(id);
         int slot = slots[place] - 1;
@@ -118,12 +123,12 @@ final class LeaseTimes {
         return state(slot) >>> GRANTED_SHIFT;
     }
 
-    /** What was last noted of the lease; 0 if nothing was since it was renewed. */
+    /** Returns the last checkpointed TTL of a lease, or 0 if there has been no checkpoint since its renewal. */
     long notedSeconds(int slot) {
         return (state(slot) >>> NOTED_SHIFT) & MAX_NOTED;
     }
 
-    /** Tells if the lease was shown as expired. */
+    /** Returns whether the lease has been reported to a visitor as expired. */
     boolean isEnding(int slot) {
         return (state(slot) & ENDING) != 0;
     }
@@ -132,13 +137,13 @@ final class LeaseTimes {
         return pages[slot >> PAGE_BITS].expiries[slot & PAGE_MASK];
     }
 
-    /** Lets a lease live longer, never shorter. */
+    /** Postpones the expiry of a lease. An earlier time has no effect. */
     void extend(int slot, long expiryMillis) {
         long[] expiries = pages[slot >> PAGE_BITS].expiries;
         expiries[slot & PAGE_MASK] = Math.max(expiries[slot & PAGE_MASK], expiryMillis);
     }
 
-    /** The log no longer says that {@code notedSeconds} are left of the lease; does nothing if that was not the last note. */
+    /** Clears the TTL checkpoint of a lease, unless a checkpoint with a different value has replaced it. */
     void clearNote(long id, long notedSeconds) {
         int slot = find(id);
         if (slot >= 0 && notedSeconds(slot) == notedSeconds) {
@@ -148,7 +153,7 @@ final class LeaseTimes {
         }
     }
 
-    /** The lease has not ended, though it was shown as expired: it will be shown again. */
+    /** Clears the ending flag of a lease whose expiry was not applied, so that it is reported again. */
     void showAgain(long id) {
         int slot = find(id);
         if (slot >= 0) {
@@ -158,7 +163,7 @@ final class LeaseTimes {
         }
     }
 
-    /** The lease was shown as expired, and lives until then all the same. */
+    /** Keeps a lease that was reported as expired alive until {@code untilMillis}. */
     void hold(long id, long untilMillis) {
         int slot = find(id);
         if (slot >= 0) {
@@ -167,19 +172,22 @@ final class LeaseTimes {
         }
     }
 
-    /** Shows what needs to be done by now, in turn, as long as {@code visitor} is ready. */
+    /** Reports due expiries and checkpoints until the visitor is full. The next call resumes at the same page. */
     void visit(long nowMillis, Visitor visitor) {
         for (int passed = 0; passed < pageCount && visitor.isReady(); passed++) {
             nextPage = nextPage < pageCount ? nextPage : 0;
             Page page = pages[nextPage];
             if (page.due <= nowMillis && !visit(page, nowMillis, visitor)) {
-                return; // the rest of the page is next
+                return; // The visitor is full; the next call resumes at this page.
             }
             nextPage++;
         }
     }
 
-    /** Shows what is left of leases that have not been renewed for more than a third of their time, of the first {@code most}. */
+    /**
+     * Reports a checkpoint for up to {@code maxCount} leases that have not been renewed for more than a third of their
+     * TTL.
+     */
     void visitSilent(long nowMillis, int most, Visitor visitor) {
         int shown = 0;
         for (int slot = 0; slot < usedSlots && shown < most; slot++) {
@@ -193,7 +201,7 @@ final class LeaseTimes {
         }
     }
 
-    /** Returns false if the visitor had enough before the end. */
+    /** Reports the due leases of one page. Returns false if the visitor became full before the end. */
     private static boolean visit(Page page, long now, Visitor visitor) {
         long due = NEVER;
         for (int i = 0; i < PAGE_SLOTS; i++) {
@@ -218,7 +226,7 @@ final class LeaseTimes {
             page.states[i] |= ENDING;
             visitor.expired(page.ids[i]);
         } else {
-            long seconds = (left + 999) / 1000; // a note must not shorten the lease
+            long seconds = (left + 999) / 1000; // Round up: a checkpoint must not shorten the lease.
             page.states[i] =
                     (page.states[i] & ~(MAX_NOTED << NOTED_SHIFT)) | (Math.min(seconds, MAX_NOTED) << NOTED_SHIFT);
             visitor.noted(page.ids[i], seconds);
@@ -259,9 +267,9 @@ final class LeaseTimes {
         return usedSlots++;
     }
 
-    // ---------------------------------------------------------------------------- the hash table: linear probing
+    // The methods below implement the hash table, which uses linear probing.
 
-    /** Where the lease's slot number stands, or would stand. */
+    /** Returns the hash bucket that holds a lease's slot number, or the empty bucket where it would be inserted. */
     private int placeOf(long id) {
         int mask = slots.length - 1;
         int place = hash(id) & mask;
@@ -276,7 +284,7 @@ final class LeaseTimes {
         return pages[slot >> PAGE_BITS].ids[slot & PAGE_MASK];
     }
 
-    /** Empties a place, and moves up what was put behind it only because it was taken. */
+    /** Empties a hash bucket, and shifts colliding entries back so that linear probing still finds them. */
     private void close(int emptied) {
         int mask = slots.length - 1;
         int gap = emptied;

@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a member asks the leader about some leases, and what it answers. A question is its format (1 byte, 1), then for
- * each lease whether it is to be renewed (1) and its id (8); an answer has for each, in the same order, the remaining (8)
- * and the granted seconds (8). Integers are big-endian.
+ * A batch of lease renewals and TTL queries that a member sends to the leader. The request is a format byte (1), then
+ * for each lease a renewal flag (1 byte) and the ID (8). The response has the remaining (8) and granted (8) seconds of
+ * each lease, in the same order. Integers are big-endian.
  */
 final class Question {
-    /** How many leases fit into one question, so that the answer fits into what the group carries. */
+    /** The maximum number of leases per request, which keeps the response within the Raft group's message limit. */
     static final int MAX_LEASES = 4_000;
 
     private static final byte FORMAT = 1;

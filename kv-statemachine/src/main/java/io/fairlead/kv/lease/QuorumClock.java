@@ -61,7 +61,7 @@ public final class QuorumClock {
         return (countedNanos + (isRunning(now) ? now - runsFrom : 0)) / NANOS_PER_MILLI;
     }
 
-    /** Continues without a grace period, for a new leader, which extends each lease itself. */
+    /** Restarts the clock without a grace period. A new leader uses this, because it extends each lease itself. */
     synchronized void resume() {
         confirmedAt = nanoTime.getAsLong();
         runsFrom = confirmedAt;

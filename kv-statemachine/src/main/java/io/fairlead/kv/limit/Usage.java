@@ -7,7 +7,7 @@ package io.fairlead.kv.limit;
  * @param bytes the size of these keys and their current values
  */
 public record Usage(long keys, long bytes) {
-    /** No data. */
+    /** The usage of a prefix that has no keys. */
     public static final Usage NONE = new Usage(0, 0);
 
     /** Returns this usage with the given amounts added; they may be negative. */

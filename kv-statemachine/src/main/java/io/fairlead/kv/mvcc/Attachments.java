@@ -1,19 +1,19 @@
 package io.fairlead.kv.mvcc;
 
 /**
- * Keeps account of which keys belong to which lease.
+ * Tracks which keys are attached to which lease.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public interface Attachments {
     /**
-     * A key has come to another lease; told before the change is committed.
+     * Called when the lease of a key changes, before the change is committed.
      *
-     * @param from the lease before, 0 for none
-     * @param to the lease from now on, 0 for none
+     * @param from the previous lease; 0 for none
+     * @param to the new lease; 0 for none
      */
     void moved(byte[] key, long from, long to);
 
-    /** Everything so far is in the database, if not committed. */
+    /** Called when a large write has flushed its pending changes to the database, ahead of the commit. */
     void written();
 }

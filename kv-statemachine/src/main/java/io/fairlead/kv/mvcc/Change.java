@@ -1,9 +1,9 @@
 package io.fairlead.kv.mvcc;
 
 /**
- * One change of one key as it was made: what watchers are told of, without a look into the database.
+ * One put or deletion of a key, with the data needed to notify watchers without a database read.
  *
- * <p><b>Memory:</b> immutable by agreement; nobody may change the arrays.
+ * <p><b>Memory:</b> the arrays are shared and must not be modified.
  */
 public final class Change {
     private final byte[] key;
@@ -27,7 +27,7 @@ public final class Change {
         return key;
     }
 
-    /** The serialized key-value; that of a deletion has nothing but the key. */
+    /** Returns the serialized key-value. For a deletion it contains only the key. */
     public byte[] keyValue() {
         return keyValue;
     }
@@ -37,17 +37,16 @@ public final class Change {
         return revision;
     }
 
-    /** Tells if the key was deleted. */
     public boolean isDeletion() {
         return deletion;
     }
 
-    /** The revision of the version that this change ended; 0 if the key did not exist. */
+    /** Returns the revision of the version that this change replaced or deleted; 0 if the key did not exist. */
     public long endedMain() {
         return endedMain;
     }
 
-    /** The place of the ended version in its write. */
+    /** Returns the sub-revision of the version that this change replaced or deleted. */
     public int endedSub() {
         return endedSub;
     }

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one commit changed, in its order. A batch that is too large for memory has lost its changes: they are in the
- * store, where {@link ChangeReader} finds them.
+ * The key changes of one commit, in order. A batch that is too large for memory drops its changes, which must then be
+ * read from disk with {@link ChangeReader}.
  *
- * <p><b>Memory:</b> immutable once it is handed out.
+ * <p><b>Memory:</b> immutable once published.
  */
 public final class ChangeBatch {
     private static final int MAX_BYTES = 16 << 20;
@@ -35,7 +35,7 @@ public final class ChangeBatch {
         }
     }
 
-    /** Revisions up to this one were skipped: watchers miss nothing in them. */
+    /** Extends the batch over skipped revisions, which have no events for watchers. */
     void skipTo(long revision) {
         last = revision;
     }
@@ -50,17 +50,17 @@ public final class ChangeBatch {
         return last;
     }
 
-    /** Tells if the changes are here and not in the store alone. */
+    /** Returns whether the batch holds its changes in memory. If not, they must be read from disk. */
     public boolean isComplete() {
         return complete;
     }
 
-    /** All changes, if they are {@linkplain #isComplete here}. */
+    /** Returns the changes, or an empty list if the batch is not {@linkplain #isComplete complete}. */
     public List<Change> changes() {
         return changes;
     }
 
-    /** How much memory the changes take, about. */
+    /** Returns the approximate memory size of the changes. */
     public long bytes() {
         return complete ? bytes : 0;
     }

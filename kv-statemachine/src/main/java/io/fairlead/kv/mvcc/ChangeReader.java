@@ -13,10 +13,10 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads what has changed, in the order of the changes, as watchers are told: the same events on every member, whatever
- * its compaction has deleted already.
+ * Reads the history of key changes in revision order, for watchers. All members produce the same events, regardless of
+ * how far their background compaction has progressed.
  *
- * <p><b>Threads:</b> one at a time; any number of readers of one view.
+ * <p><b>Threads:</b> one at a time. Several readers may share a view.
  */
 public final class ChangeReader {
     private final KvDatabase db;
@@ -33,9 +33,10 @@ public final class ChangeReader {
     }
 
     /**
-     * Shows the changes of a range's keys from a revision on, which is not compacted, up to the view's revision.
+     * Emits the events of a key range from revision {@code from}, which must not be compacted, up to the view's
+     * revision.
      *
-     * @param withPrevious whether events have the version that they ended, as far as it can still be read
+     * @param withPrevious whether each event includes the key's previous version, if that is still readable
      */
     public void read(KeyRange range, long from, boolean withPrevious, Consumer<Event> events) {
         try (RocksIterator changes = db.iterator(Family.REV, at)) {
@@ -50,10 +51,10 @@ public final class ChangeReader {
     }
 
     /**
-     * Shows the changes from a place on, in their order, up to the view's revision or until the visitor has enough.
+     * Visits changes in order, up to the view's revision or until the visitor stops.
      *
-     * @param main the first revision; whoever wants all of its changes sees to it that it is not compacted
-     * @param sub the first change of that revision
+     * @param main the first revision; if it is compacted, changes may be missing
+     * @param sub the first sub-revision within that revision
      */
     public void read(long main, int sub, Visitor visitor) {
         try (RocksIterator changes = db.iterator(Family.REV, at)) {
@@ -79,7 +80,7 @@ public final class ChangeReader {
         }
     }
 
-    /** Reads the serialized version that a change ended, which there was and which the view still has. */
+    /** Reads the serialized version that a change replaced or deleted. That version must exist in the view. */
     public byte[] previous(Change ending) {
         buffers.change(db, at, ending.endedMain(), ending.endedSub(), change);
         byte[] previous = change.toBytes();
@@ -87,15 +88,15 @@ public final class ChangeReader {
         return previous;
     }
 
-    /** Sees one change after the other. */
+    /** Receives key changes in revision order. */
     public interface Visitor {
-        /** Returns false to stop before a change. */
+        /** Returns false to stop reading before the change at this revision. */
         boolean goesOn(long main, int sub);
 
-        /** Tells if changes of a key are of interest. */
+        /** Returns whether changes of this key should be passed to {@link #visit}. */
         boolean wants(byte[] key);
 
-        /** Takes a change that is of interest, and its place among those of its revision. */
+        /** Receives a change of an accepted key, with its sub-revision. */
         void visit(Change change, int sub);
     }
 

@@ -31,13 +31,13 @@ final class CompactedDeletions {
     /** The compactor's progress when it last wrote spans, and the revision up to which deletions are unknown. */
     private static final byte[] COVERAGE = "deletions-known".getBytes(StandardCharsets.US_ASCII);
 
-    /** By the {@link #recordKey} of their first key. */
+    /** The spans of deleted keys, indexed by the {@link #recordKey} of their first key. */
     private final NavigableMap<byte[], Span> spans = new TreeMap<>(Arrays::compareUnsigned);
 
     private final long unknownUpTo;
 
-    /** The rest of a span. {@code last} is the {@link #recordKey} of its last key. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+    /** A span of deleted keys: the revision of its latest deletion, and the {@link #recordKey} of its last key. */
+    @SuppressWarnings("ArrayRecordComponent") // The array is never modified, and spans are never compared.
     private record Span(long revision, byte[] last) {
         static Span parse(byte[] value) {
             return new Span(Records.getLong(value, 0), Arrays.copyOfRange(value, Long.BYTES, value.length));
@@ -57,7 +57,10 @@ final class CompactedDeletions {
         }
     }
 
-    /** An earlier release compacts without recording deletions. */
+    /**
+     * Returns the revision up to which compacted deletions are unknown, because an earlier release compacted without
+     * recording them.
+     */
     private static long unknownUpTo(KvDatabase db, @Nullable ReadOptions at) {
         long progress = Compactor.progress(db, at);
         byte[] coverage = new byte[2 * Long.BYTES];
@@ -66,7 +69,7 @@ final class CompactedDeletions {
         return isCurrent ? Records.getLong(coverage, Long.BYTES) : Math.max(0, progress);
     }
 
-    /** Long keys are cut off, which keeps their order. */
+    /** Returns the database key for a span boundary. Long keys are truncated, which preserves their order. */
     private static byte[] recordKey(byte[] key) {
         int length = Math.min(key.length, MAX_KEY_BYTES);
         return ByteBuffer.allocate(SPANS.length + length)
@@ -131,7 +134,10 @@ final class CompactedDeletions {
         put(batch, firsts.get(best), merged);
     }
 
-    /** Must be in each batch that changes the compactor's progress. */
+    /**
+     * Records that the spans are complete up to {@code progress}. Every batch that advances the compactor must include
+     * this record.
+     */
     void markProgress(BatchBuffer batch, long progress) {
         batch.put(
                 Family.META,
@@ -142,7 +148,7 @@ final class CompactedDeletions {
                         .array());
     }
 
-    /** A revision that no compacted deletion in a range is later than; 0 if there was none. */
+    /** Returns an upper bound of the revisions of compacted deletions in a range; 0 if there were none. */
     static long last(View view, KeyRange range) {
         KvDatabase db = view.database();
         long last = unknownUpTo(db, view.readOptions());

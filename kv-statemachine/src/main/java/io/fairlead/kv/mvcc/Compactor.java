@@ -18,19 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the versions that a compaction has made unreadable, in the background and in small steps. It walks over the
- * changes up to the compacted revision; each names the version that it ended, so nothing has to be searched. How far it
- * came is written with each step, so a crash costs one step. When much has been deleted the files are rewritten without it:
- * RocksDB itself would do that some day, and operators look at the size before they compact again.
+ * Deletes compacted versions in the background, in small steps. It scans the changes up to the compacted revision; each
+ * points to the version that it replaced, so no search is needed. Progress is stored with each step, so work resumes
+ * there after a crash. After large deletions it rewrites the files instead of waiting for RocksDB, because operators
+ * expect the size to drop.
  *
- * <p><b>Threads:</b> {@link #request} and {@link #close}, the applier; {@link #compacted} and {@link #reclaim}, any; the rest its own.
+ * <p><b>Threads:</b> the applier thread calls {@link #request} and {@link #close}; any thread may call
+ * {@link #compacted} and {@link #reclaim}. The work runs on the compactor's own thread.
  */
 public final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final int MAX_BATCH_BYTES = 1 << 20;
-    /** Deleted bytes that are not worth a rewriting of files. */
+    /** A compaction must delete more than this many bytes to trigger a rewrite of the files. */
     private static final long LITTLE_BYTES = 16 << 20;
-    /** The part of a store that is not worth it even if there is no other room. */
+    /** Defragmentation is skipped unless the deleted bytes exceed the store size divided by this number. */
     private static final int NEXT_TO_NOTHING = 50;
 
     private static final int RESTS_A_STEP = 4;
@@ -54,7 +55,7 @@ public final class Compactor {
     private boolean isRewritePending;
     private long deletedAt;
 
-    /** Reads that are older than this write have delayed a rewrite for longer than a prompt reader takes. */
+    /** Reads that started before this RocksDB sequence number have delayed a rewrite too long, and may be aborted. */
     private volatile long overdueBefore;
 
     private long deletedBytes;
@@ -63,7 +64,7 @@ public final class Compactor {
     private volatile long leavingBytes;
     private volatile boolean closed;
 
-    /** Goes on where the database ends. */
+    /** Creates a compactor that resumes from the progress stored in the database. */
     public Compactor(KvDatabase db, KvOptions options) {
         db.retain();
         this.db = db;
@@ -79,7 +80,10 @@ public final class Compactor {
         });
     }
 
-    /** Starts deleting what is unreadable once {@code revision} is compacted, which is committed. */
+    /**
+     * Starts deleting the versions that the compaction at {@code revision} made unreadable. That compaction must be
+     * committed.
+     */
     public void request(long revision) {
         if (revision > finished.value()) {
             finished.resume();
@@ -87,17 +91,20 @@ public final class Compactor {
         }
     }
 
-    /** Completes when everything behind a compaction is gone; fails if the work ends before. */
+    /**
+     * Returns a future that completes when the versions compacted at {@code revision} are deleted. It fails if the
+     * compactor fails or closes first.
+     */
     public CompletableFuture<Void> compacted(long revision) {
         return finished.reached(revision);
     }
 
-    /** About the bytes that were deleted, and go from the disk as soon as no reader is older than that. */
+    /** Returns the approximate size of deleted versions whose disk space is freed once older reads have finished. */
     public long leavingBytes() {
         return leavingBytes;
     }
 
-    /** Somebody needs the room of what was deleted: it is given back although it is not much, unless it is next to nothing. */
+    /** Rewrites the files in the background to free the space of deleted versions, unless the gain is negligible. */
     public void giveRoomBack() {
         if (!closed) {
             executor.execute(() -> {
@@ -108,7 +115,7 @@ public final class Compactor {
         }
     }
 
-    /** Frees the space of all that is deleted so far, however little, and empties the memory tables. */
+    /** Frees the space of all deleted versions, however few, and flushes the memtables. */
     public CompletableFuture<Void> reclaim() {
         long number = reclaimsRequested.incrementAndGet();
         try {
@@ -146,7 +153,7 @@ public final class Compactor {
         });
     }
 
-    /** Stops before the next step. */
+    /** Stops the compactor, and waits for its current step to finish. */
     public void close() {
         closed = true;
         executor.shutdownNow();
@@ -168,7 +175,8 @@ public final class Compactor {
         }
         try {
             if (isFirst) {
-                deletions = new CompactedDeletions(db); // A failed step leaves some that were not written.
+                // Reload: a failed step may have left unwritten spans in memory.
+                deletions = new CompactedDeletions(db);
                 averageBytes = db.sizeBytes() / Math.max(1, db.property("rocksdb.estimate-num-keys"));
             }
             long beganNanos = System.nanoTime();
@@ -194,9 +202,10 @@ public final class Compactor {
     }
 
     /**
-     * A step takes longer where processors or the disk are short, and then others need them most. But it has to keep ahead of them.
+     * Returns the pause before the next compaction step. A slow step indicates a busy CPU or disk, so the pause grows,
+     * unless compaction would fall behind the incoming writes.
      *
-     * @param ofOthers how many records were written during the last rest
+     * @param ofOthers the number of records written during the previous pause
      */
     private long restNanos(long tookNanos, long ofOthers) {
         long least = TimeUnit.MILLISECONDS.toNanos(options.compactionPauseMillis());
@@ -244,7 +253,7 @@ public final class Compactor {
         isRewritePending = false;
     }
 
-    /** Deletes a batch of versions from where it ended before. Returns the revision up to which all are gone. */
+    /** Deletes the next batch of compacted versions. Returns the revision up to which deletion is complete. */
     private long deleteSome(long from, long target) {
         batch.clear();
         long done = from;
@@ -259,10 +268,10 @@ public final class Compactor {
                     break;
                 }
                 if ((isMuch || batch.count() >= options.compactionBatch()) && main > done) {
-                    isLast = false; // stops between revisions only
+                    isLast = false; // A step ends only at a revision boundary.
                     break;
                 }
-                if (batch.sizeBytes() > MAX_BATCH_BYTES) { // of a revision that changed very much; it may begin again
+                if (batch.sizeBytes() > MAX_BATCH_BYTES) { // Flush within a very large revision; repeating it is safe.
                     db.write(batch);
                     batch.clear();
                     isMuch = true;
@@ -290,7 +299,7 @@ public final class Compactor {
         return reached;
     }
 
-    /** Deletes the version that a change ended. */
+    /** Deletes the version that a change replaced or deleted. */
     private void deleteEnded(byte[] record, byte[] key) {
         long main = Records.endedMain(record, record.length);
         if (main == 0) {
@@ -305,9 +314,9 @@ public final class Compactor {
     }
 
     /**
-     * Up to which revision everything is gone that is to go.
+     * Returns the revision up to which compacted versions are physically deleted; -1 if none are.
      *
-     * @param at as of when; null for now
+     * @param at selects the snapshot to read; null for the latest state
      */
     static long progress(KvDatabase db, @Nullable ReadOptions at) {
         byte[] target = new byte[8];

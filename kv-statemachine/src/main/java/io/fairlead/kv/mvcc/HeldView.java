@@ -3,7 +3,7 @@ package io.fairlead.kv.mvcc;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Owns a view that is read in steps, at a pace that the store does not control. The store can take it away.
+ * Holds a view for a long read whose pace a client controls. The store can abort the read to free disk space.
  *
  * <p><b>Threads:</b> any.
  */

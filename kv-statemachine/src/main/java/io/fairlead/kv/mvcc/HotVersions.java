@@ -5,17 +5,17 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
 /**
- * The newest versions of keys that were written lately, where every reader can copy them from without entering RocksDB,
- * whose search through a skip list costs more than the rest of a read. A key is in at most one of {@value #WAYS} places,
- * the one that is marked with its hash; a new one takes a free place or, in turn, that of another.
+ * Caches the latest versions of recently written keys, because RocksDB's skip list search is the main cost of a read.
+ * The cache is set-associative: a key is in at most one of {@value #WAYS} slots, tagged with its hash, and full sets
+ * evict round-robin.
  *
- * <p>A place is changed before the view of the change is published, and says nothing older than the newest commit. So a
- * version that is found here and is no newer than a reader's view is the newest one in that view; a reader with an older
- * view, or one whose place was rewritten while it copied, finds nothing and asks RocksDB.
+ * <p>A slot is updated before the view with that change is published, so it is never stale. A cached version that is
+ * not newer than a reader's view is therefore the latest in that view. A reader with an older view, or whose slot is
+ * overwritten while it copies, falls back to RocksDB.
  *
- * <p><b>Threads:</b> changes, the applier; {@link #find}, any, for readers that took their view before.
+ * <p><b>Threads:</b> only the applier thread writes. Any thread may call {@link #find} after it has acquired its view.
  *
- * <p><b>Memory:</b> one array that grows with the number of places in use, to 8 MiB; nothing is allocated per version.
+ * <p><b>Memory:</b> one array that grows up to 8 MiB; nothing is allocated per version.
  */
 final class HotVersions {
     private static final int MAX_PLACES = 1 << 14;
@@ -28,7 +28,7 @@ final class HotVersions {
     private volatile Table table = new Table(FIRST_PLACES);
     private int used;
 
-    /** Remembers a key's newest version, a serialized key-value. */
+    /** Caches the latest version of a key, given as a serialized key-value. */
     void put(byte[] key, byte[] keyValue, int sub) {
         Table places = table;
         if (keyValue.length > PLACE_BYTES) {
@@ -46,7 +46,6 @@ final class HotVersions {
         places.write(place, keyValue, keyValue.length, sub);
     }
 
-    /** Forgets a key. */
     void remove(byte[] key) {
         Table places = table;
         int place = places.placeOf(hash(key));
@@ -55,7 +54,10 @@ final class HotVersions {
         }
     }
 
-    /** Readers of the old table see in it what their view has: everything that is published later is in the new one only. */
+    /**
+     * Copies the cache into a larger table. The old table stays correct for its readers, because their views predate
+     * all later changes.
+     */
     private Table grown(Table old) {
         Table bigger = new Table(old.stamps.length * 4);
         StoredVersion version = new StoredVersion();
@@ -74,11 +76,11 @@ final class HotVersions {
     }
 
     /**
-     * Looks for the newest version of a key as of a view.
+     * Looks up the latest version of a key in a view. Returns false on a cache miss.
      *
-     * @param revision the view's
-     * @param target where the version is copied to, at least {@value #PLACE_BYTES} bytes
-     * @param found shows it, if it is here; else it shows nothing of use
+     * @param revision the revision of the view
+     * @param target receives a copy of the version; at least {@value #PLACE_BYTES} bytes
+     * @param found is set to the version on a hit, and is undefined on a miss
      */
     boolean find(byte[] key, long revision, byte[] target, StoredVersion found) {
         Table places = table;
@@ -101,19 +103,19 @@ final class HotVersions {
         return found.modRevision() <= revision && found.compareKey(key) == 0;
     }
 
-    /** Never 0, which marks a place that nobody has had. */
+    /** Returns the hash of a key. It is never 0, which marks an unused slot. */
     private static int hash(byte[] key) {
         return (Arrays.hashCode(key) * 0x9E3779B9) | 1;
     }
 
-    /** Places; a place's stamp is odd while it is written, and another one behind each write. */
+    /** The cache slots. Each has a sequence lock: its stamp is odd during a write, and increases with every write. */
     private static final class Table {
         final long[] stamps;
         final int[] lengths;
         final int[] subs;
         final byte[] bytes;
 
-        /** To readers only a hint: they compare the key. */
+        /** The key hash of each slot. Readers treat it as a hint, and still compare the key. */
         private final int[] hashes;
 
         private int victim;
@@ -130,7 +132,7 @@ final class HotVersions {
             return ((hash >>> 21) * WAYS) & (stamps.length - 1);
         }
 
-        /** Negative if there is none. */
+        /** Returns the slot with this hash, or -1 if there is none. */
         int placeOf(int hash) {
             int first = firstPlace(hash);
             for (int place = first; place < first + WAYS; place++) {
@@ -141,7 +143,7 @@ final class HotVersions {
             return -1;
         }
 
-        /** The place of a key, which is to be written next. */
+        /** Returns the slot in which to write a key, evicting another key if necessary. */
         int take(byte[] key) {
             int hash = hash(key);
             int place = placeOf(hash);

@@ -7,18 +7,18 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads the changes that etcd would still have, in its own form: all behind the compacted revision, and of those before it
- * the versions that were live there, and deletions at the very revision, for watchers that begin with it. It makes no
- * difference how far our compaction has come.
+ * Reads the changes that etcd would retain, in etcd's format: all changes after the compacted revision, the versions
+ * that were live at that revision, and deletions at exactly that revision, which watchers starting there need. The
+ * result does not depend on the progress of background compaction.
  *
- * <p><b>Threads:</b> one at a time. <b>Memory:</b> the longest change.
+ * <p><b>Threads:</b> one at a time. <b>Memory:</b> the largest change.
  */
 public final class KeptChanges {
     private final View view;
     private final KvDatabase db;
     private final ReadOptions at;
     private final long compacted;
-    /** Nothing has to be sorted out if the compaction is done. */
+    /** Whether background compaction has finished, in which case no records need to be filtered out. */
     private final boolean isCompactionDone;
 
     private final StoredVersion version = new StoredVersion();
@@ -34,23 +34,23 @@ public final class KeptChanges {
         isCompactionDone = Compactor.progress(db, at) >= compacted;
     }
 
-    /** Sees one change after the other. */
+    /** Receives the retained changes in revision order. */
     public interface Visitor {
         /**
-         * Takes a change.
+         * Receives one change.
          *
-         * @param revision its revision as etcd writes it; belongs to the visitor
-         * @param keyValue begins with the serialized {@code mvccpb.KeyValue}; valid until this returns
-         * @param length how long that is
+         * @param revision the revision in etcd's encoding; the visitor may keep the array
+         * @param keyValue begins with the serialized {@code mvccpb.KeyValue}; valid only during this call
+         * @param length the length of the key-value
          */
         void visit(byte[] revision, byte[] keyValue, int length) throws IOException;
     }
 
     /**
-     * Shows the next changes.
+     * Visits the next retained changes.
      *
-     * @param maxBytes after how much to stop: the last one may exceed it
-     * @return whether there may be more
+     * @param maxBytes the size at which to stop; the last change may exceed it
+     * @return whether more changes may follow
      */
     public boolean read(int maxBytes, Visitor visitor) throws IOException {
         long bytes = 0;

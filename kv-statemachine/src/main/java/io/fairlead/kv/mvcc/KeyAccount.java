@@ -3,21 +3,21 @@ package io.fairlead.kv.mvcc;
 import com.google.protobuf.ByteString;
 
 /**
- * Keeps account of some keys.
+ * Tracks the number and size of the keys that limits apply to.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public interface KeyAccount {
-    /** Tells if it wants to hear of a key. To find out what was there before costs a read. */
+    /** Returns whether changes of this key must be reported. Each report costs a read of the previous value. */
     boolean has(byte[] key);
 
     /**
-     * A key was set.
+     * Called when a tracked key is put.
      *
-     * @param bytesBefore of the value that it had; negative if it was not there
+     * @param bytesBefore the size of its previous value; negative if the key did not exist
      */
     void put(byte[] key, ByteString value, long bytesBefore);
 
-    /** A key was deleted, with a value of so many bytes. */
+    /** Called when a tracked key is deleted. {@code bytesBefore} is the size of its last value. */
     void deleted(byte[] key, long bytesBefore);
 }

@@ -9,15 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many live keys there are, by buckets of neighbouring keys, so that counting a range walks over the keys of the two
- * buckets at its ends only. A bucket reaches from its fence to the next one's; the first fence is the empty key. Buckets
- * are split when they have grown beyond {@value #MAX_BUCKET} keys and given up when they are empty, or nearly so beside
- * another small one. Only creations and deletions change anything here.
+ * Counts live keys in buckets of adjacent keys, so that counting a range scans only the two buckets at its ends. A
+ * bucket extends from its fence key to the next bucket's; the first fence is the empty key. A bucket is split above
+ * {@value #MAX_BUCKET} keys, removed when empty, and merged with its neighbor when both are small.
  *
- * <p>Fences and counts are kept in a column family, written in the batch of the keys they count: a start reads some
- * thousand records for a million keys.
+ * <p>Fences and counts are stored in a column family, in the same batch as the keys. For a million keys, startup reads
+ * a few thousand records.
  *
- * <p><b>Threads:</b> immutable; a change makes a new one that shares the untouched chunks of buckets.
+ * <p><b>Threads:</b> immutable. An update creates a new instance that shares the unchanged chunks of buckets.
  */
 final class KeyCounts {
     static final int MAX_BUCKET = 256;
@@ -34,12 +33,12 @@ final class KeyCounts {
         this.chunks = chunks.toArray(new Chunk[0]);
     }
 
-    /** Counts the keys from a key to another by walking over them. */
+    /** Counts the keys in {@code [from, to)} by scanning them. */
     interface Counter {
         long count(byte[] from, byte @Nullable [] to);
     }
 
-    /** One key that came into being, or ceased to be. */
+    /** The creation (+1) or deletion (-1) of one key. */
     static final class Change {
         private final byte[] key;
         private final int delta;
@@ -50,12 +49,11 @@ final class KeyCounts {
         }
     }
 
-    /** No keys. */
     static KeyCounts empty() {
         return new KeyCounts(List.of(new Chunk(new byte[][] {FIRST_FENCE}, new int[] {0})));
     }
 
-    /** Number of all keys. */
+    /** Returns the total number of live keys. */
     long total() {
         long total = 0;
         for (Chunk chunk : chunks) {
@@ -72,7 +70,9 @@ final class KeyCounts {
         return buckets;
     }
 
-    /** Number of keys in a range. */
+    /**
+     * Returns the number of live keys in a range. {@code counter} scans the buckets that the range covers only in part.
+     */
     long count(KeyRange range, Counter counter) {
         if (range.isEmpty()) {
             return 0;
@@ -138,11 +138,11 @@ final class KeyCounts {
     }
 
     /**
-     * Counts anew after a batch.
+     * Returns the key counts after a batch of creations and deletions.
      *
-     * @param changes in the order of their keys
-     * @param keySpace what is there after the changes, to find new fences in
-     * @param batch where changed counts are written
+     * @param changes the changes in key order
+     * @param keySpace the keys after the changes, from which split points are chosen
+     * @param batch receives the updated counts
      */
     KeyCounts after(List<Change> changes, KeySpace keySpace, BatchBuffer batch) {
         List<Chunk> result = new ArrayList<>(chunks.length + 1);
@@ -162,7 +162,7 @@ final class KeyCounts {
         return new KeyCounts(result);
     }
 
-    /** Takes the records of {@link Family#COUNT} one after the other, in the order of their keys. */
+    /** Rebuilds the key counts from the records of {@link Family#COUNT}, which must be added in key order. */
     static final class Loader {
         private final List<byte[]> fences = new ArrayList<>();
         private final List<Integer> counts = new ArrayList<>();
@@ -196,7 +196,7 @@ final class KeyCounts {
         }
     }
 
-    /** Some neighbouring buckets. */
+    /** A run of adjacent buckets, which is copied as a unit when one of its counts changes. */
     private static final class Chunk {
         final byte[][] fences;
         final int[] counts;
@@ -227,7 +227,7 @@ final class KeyCounts {
         }
     }
 
-    /** Makes one chunk into none, one or several. */
+    /** Applies count changes to one chunk of buckets, which may remove or split the chunk. */
     private static final class ChunkChange {
         private final Chunk chunk;
         private final byte @Nullable [] end;

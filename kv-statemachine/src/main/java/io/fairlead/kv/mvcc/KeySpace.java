@@ -3,9 +3,10 @@ package io.fairlead.kv.mvcc;
 import io.fairlead.kv.KeyRange;
 
 /**
- * The versioned keys as somebody sees them: a reader at a published state, or the applier with its own changes on top.
+ * Read access to the versioned keys: either a published view, or the applier's state including its uncommitted changes.
  *
- * <p>{@code at} is the revision to read at, from {@link #compactedRevision} to {@link #revision}; 0 is the present.
+ * <p>{@code at} is the revision to read, between {@link #compactedRevision} and {@link #revision}; 0 reads the latest
+ * state.
  */
 public interface KeySpace {
     /** The newest revision. */
@@ -14,21 +15,21 @@ public interface KeySpace {
     /** The oldest revision that can be read; -1 if nothing was ever compacted. */
     long compactedRevision();
 
-    /** The revisions between these two that cannot be read either. */
+    /** Returns the revisions that a restore has skipped, which cannot be read. */
     SkippedRevisions skipped();
 
     /** Finds a key's version. Returns false if the key did not exist. */
     boolean get(byte[] key, long at, boolean withValue, StoredVersion found);
 
-    /** Shows the live keys of a range in their order. */
+    /** Visits the live keys of a range in key order. */
     void scan(KeyRange range, long at, boolean withValues, Visitor visitor);
 
-    /** Number of live keys in a range; walks over no more than a few hundred of them if {@code at} is 0. */
+    /** Returns the number of live keys in a range. At the latest revision, this scans at most a few hundred keys. */
     long count(KeyRange range, long at);
 
-    /** Sees one key after the other. */
+    /** Receives the keys of a range scan in order. */
     interface Visitor {
-        /** Returns false to stop. */
+        /** Receives one key's version. Returns false to stop the scan. */
         boolean visit(StoredVersion version);
     }
 }

@@ -25,7 +25,7 @@ public final class LastChange {
         this.view = view;
     }
 
-    /** See {@code KvStore.lastChange}. */
+    /** Returns a revision after which no key in the ranges has changed. See {@code KvStore.lastChange}. */
     public static long of(View view, List<KeyRange> ranges) {
         LastChange search = new LastChange(view);
         for (KeyRange range : ranges) {
@@ -61,7 +61,9 @@ public final class LastChange {
         addDeletions(range);
     }
 
-    /** The history has every version that a deletion ended, with the revision of that deletion. */
+    /**
+     * Includes deletions in the search. The history index has every deleted version, with the revision of its deletion.
+     */
     private void addDeletions(KeyRange range) {
         KvDatabase db = view.database();
         byte[] to = range.to();

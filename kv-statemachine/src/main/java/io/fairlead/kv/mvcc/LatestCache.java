@@ -1,11 +1,11 @@
 package io.fairlead.kv.mvcc;
 
 /**
- * What a put must know of a key's newest version, for keys that were written lately: it saves the look into RocksDB,
- * which is the dearest part of a put. Keys are known by a keyed 128-bit hash alone, so an entry is five longs whatever
- * the key. Each key has {@value #WAYS} places; a new one takes a free one or, in turn, one of the others'.
+ * Caches the revisions and version numbers of recently written keys. This saves the RocksDB lookup that is the main
+ * cost of a put. Keys are identified only by a keyed 128-bit hash, so every entry takes five longs. Each key maps to a
+ * set of {@value #WAYS} slots, and full sets evict round-robin.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 final class LatestCache {
     private static final int WAYS = 4;
@@ -18,7 +18,7 @@ final class LatestCache {
 
     private static final int FIRST_SETS = 256;
 
-    /** In place of a revision; 0 there marks a free place. */
+    /** The mod revision stored for a key that is known not to exist. 0 marks a free slot. */
     private static final long ABSENT = -1;
 
     private final SipHash hash = SipHash.withRandomKey();
@@ -29,7 +29,7 @@ final class LatestCache {
     private int victim;
     private int found;
 
-    /** Grows to at most so many bytes. */
+    /** Creates an empty cache that grows to at most {@code maxBytes}. */
     LatestCache(long maxBytes) {
         long sets = Math.max(1, maxBytes / (Long.BYTES * LONGS * WAYS));
         maxSets = (int) Math.min(1 << 24, Long.highestOneBit(sets));
@@ -37,7 +37,7 @@ final class LatestCache {
         slots = new long[(setMask + 1) * WAYS * LONGS];
     }
 
-    /** What a key is known by here. */
+    /** The 128-bit hash that identifies a key in the cache. */
     record Name(long low, long high) {}
 
     Name nameOf(byte[] key) {
@@ -45,7 +45,7 @@ final class LatestCache {
         return new Name(hash.low(), hash.high());
     }
 
-    /** Looks for a key; if it is there, the accessors tell about it. */
+    /** Looks up a key. After a hit, accessors such as {@link #modRevision} return its metadata. */
     boolean find(Name key) {
         int first = firstPlace(key.low);
         for (int place = first; place < first + WAYS * LONGS; place += LONGS) {
@@ -73,7 +73,7 @@ final class LatestCache {
         return (int) slots[found + VERSION_AND_SUB];
     }
 
-    /** Remembers a key's newest version, which is committed. */
+    /** Caches the metadata of a key's latest committed version. */
     void put(Name key, long create, long mod, long version, int sub) {
         if (version >>> 31 != 0) {
             remove(key);
@@ -92,12 +92,11 @@ final class LatestCache {
         slots[found + VERSION_AND_SUB] = version << 32 | sub;
     }
 
-    /** Remembers that a key has no version that is committed. */
+    /** Records that a key does not exist in the committed state. */
     void putAbsent(Name key) {
         put(key, 0, ABSENT, 0, 0);
     }
 
-    /** Forgets a key. */
     void remove(Name key) {
         if (find(key)) {
             slots[found + MOD] = 0;
@@ -105,7 +104,7 @@ final class LatestCache {
         }
     }
 
-    /** Where a key that is not there can go. */
+    /** Returns a slot for a new key, evicting another key if the set is full. */
     private int place(long low) {
         int first = firstPlace(low);
         for (int place = first; place < first + WAYS * LONGS; place += LONGS) {

@@ -20,26 +20,25 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
- * Makes changes to keys. Everything from one {@link #freeze} to the next becomes one write batch; until then the changes
- * are seen here only, on top of the last published view. A write is everything between {@link #beginWrite} and {@link
- * #endWrite}: it gets one revision if it changes anything.
+ * Writes keys. All changes between two calls of {@link #freeze} form one RocksDB batch, and are visible only through
+ * this writer until then. The changes between {@link #beginWrite} and {@link #endWrite} share one revision.
  *
- * <p>A write that changes very much goes into the database in several batches, before it has ended: nobody sees them
- * until the last one is published, and what a crash leaves of them is {@linkplain #takeBackUnfinished taken back}, so that
- * the write can be made again.
+ * <p>A large write is flushed to the database in several batches. Readers see none of them until the last is published.
+ * After a crash, the partial write is {@linkplain #takeBackUnfinished rolled back}, so that the command can be
+ * replayed.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  *
- * <p><b>Memory:</b> bounded, however much a write changes.
+ * <p><b>Memory:</b> bounded, regardless of the size of a write.
  */
 public final class MvccWriter implements KeySpace {
-    /** How much a write may change before that goes into the database. */
+    /** The batch size above which a large write is flushed to the database. */
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
     private static final int MAX_PENDING = 10_000;
     private static final int ABSENT_CACHE_BYTES = 1 << 20;
 
-    /** Keys of a range are deleted so many at a time. */
+    /** The number of keys that a range deletion reads and deletes at a time. */
     private static final int DELETED_AT_ONCE = 1_000;
 
     private final KvDatabase db;
@@ -49,7 +48,7 @@ public final class MvccWriter implements KeySpace {
     private final KeyAccount account;
     private final LatestCache cache;
 
-    /** Keys that were not found. It is separate and small, because most of them are never created. */
+    /** Caches keys that were not found. This cache is separate and small, because most such keys are never created. */
     private final LatestCache absent = new LatestCache(ABSENT_CACHE_BYTES);
 
     private final HotVersions hot = new HotVersions();
@@ -68,18 +67,21 @@ public final class MvccWriter implements KeySpace {
     private int changes;
     private boolean alone;
 
-    /** A conditional write reads the same key several times. Null after the database has changed. */
+    /**
+     * The last version read from disk, cached because a conditional write reads its key several times. Cleared when the
+     * database changes.
+     */
     private @Nullable LastRead lastRead;
 
-    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record LastRead(byte[] keyValue, int sub) {}
 
     /**
-     * Goes on where the database ends.
+     * Creates a writer that continues from the state stored in the database.
      *
-     * @param state what the database says of itself
-     * @param batch what the next commit writes, from here and from elsewhere
-     * @param tables what else the first view shows, see {@link #freeze}
+     * @param state the stored revision and applied index
+     * @param batch the batch for the next commit, which the unversioned tables share
+     * @param tables the in-memory tables for the first view; see {@link #freeze}
      */
     public MvccWriter(
             KvDatabase db,
@@ -112,17 +114,16 @@ public final class MvccWriter implements KeySpace {
         return counters;
     }
 
-    /** The state after the last commit, for publication. */
+    /** Returns the read view of the last commit. */
     public View committed() {
         return committed;
     }
 
-    /** Tells if something here waits for the next commit. */
     public boolean hasUncommitted() {
         return !pending.isEmpty() || revision != committed.state().revision();
     }
 
-    /** The store's newest revision, including the write under way if it has changed anything. */
+    /** Returns the latest revision, including the write in progress if it has changed a key. */
     @Override
     public long revision() {
         return changes > 0 ? revision + 1 : revision;
@@ -138,12 +139,12 @@ public final class MvccWriter implements KeySpace {
         return skipped;
     }
 
-    /** Starts a write. */
+    /** Starts a write, whose changes share one revision. */
     public void beginWrite() {
         changes = 0;
     }
 
-    /** Starts a write that may change very much. Everything before it is committed. */
+    /** Starts a write that may be flushed in several batches. All earlier writes must be committed. */
     public void beginLargeWrite() {
         changes = 0;
         alone = true;
@@ -159,7 +160,7 @@ public final class MvccWriter implements KeySpace {
         return revision;
     }
 
-    /** Sets a key; the key belongs to the store from here on, the value is copied. */
+    /** Puts a key. The store keeps the key array, and copies the value. */
     public void put(byte[] key, ByteString value, long lease) {
         int valueLength = value.size();
         counters.add(StoreCounters.Kind.PUTS, 1);
@@ -187,12 +188,12 @@ public final class MvccWriter implements KeySpace {
         writeIfMuch();
     }
 
-    /** The same, with a part of an array as the value. */
+    /** Puts a key whose value is a slice of an array. */
     public void put(byte[] key, byte[] value, int valueOffset, int valueLength, long lease) {
         put(key, ByteString.copyFrom(value, valueOffset, valueLength), lease);
     }
 
-    /** Deletes the live keys of a range, one change each in their order. Returns how many. */
+    /** Deletes the live keys of a range in key order, and returns their number. */
     public long delete(KeyRange range) {
         counters.add(StoreCounters.Kind.DELETES, 1);
         if (range.isSingle()) {
@@ -251,11 +252,11 @@ public final class MvccWriter implements KeySpace {
     }
 
     /**
-     * Takes a change over as the store that made it has written it down, versions and all. They come in their order; nobody
-     * is told of them, and what a compaction has left out is not missed.
+     * Imports a change from a backup with its original revision and version. Changes must arrive in revision order, and
+     * may have gaps from compaction. Watchers are not notified.
      *
-     * @param keyValue the serialized {@code mvccpb.KeyValue}; belongs to the store from here on
-     * @return the lease that the key is attached to; 0 for none
+     * @param keyValue the serialized {@code mvccpb.KeyValue}; the store keeps the array
+     * @return the key's lease; 0 for none
      */
     public long adopt(Revision made, boolean isDeletion, byte[] keyValue) {
         StoredVersion adopted = new StoredVersion();
@@ -285,7 +286,7 @@ public final class MvccWriter implements KeySpace {
         return adopted.lease();
     }
 
-    /** Goes on behind a revision that nothing is left of. */
+    /** Advances to at least the given revision during a restore, where the backup may have no record of it. */
     public void skipTo(long reached) {
         revision = Math.max(revision, reached);
     }
@@ -298,7 +299,10 @@ public final class MvccWriter implements KeySpace {
         }
     }
 
-    /** Skips the next revisions permanently. A provisional range is extended, any other is replaced. */
+    /**
+     * Skips the next {@code count} revisions permanently. This extends a provisional range of skipped revisions, and
+     * replaces any other.
+     */
     public void skip(long count, boolean isProvisional) {
         if (count > 0) {
             skipped = new SkippedRevisions(
@@ -308,7 +312,9 @@ public final class MvccWriter implements KeySpace {
         }
     }
 
-    /** Lets the changes of a large write go into the database, where nobody looks for them yet. */
+    /**
+     * Flushes a large write to the database when its batch is full. Readers do not see the changes until the commit.
+     */
     private void writeIfMuch() {
         if (alone && (batch.sizeBytes() > MAX_BATCH_BYTES || pending.size() > MAX_PENDING)) {
             writeNow();
@@ -325,8 +331,8 @@ public final class MvccWriter implements KeySpace {
     }
 
     /**
-     * Takes back what a crash has left of a write that had not ended: changes of a revision that the store has not reached.
-     * The newest are taken back first, and each goes together with its record, so that another crash does no harm.
+     * Rolls back a large write that a crash interrupted, by undoing all changes above the stored revision. Changes are
+     * undone newest first, each atomically with its record, so another crash during the rollback is safe.
      */
     public void takeBackUnfinished() {
         byte[] reached = Records.revisionKey(revision + 1, 0);
@@ -355,7 +361,7 @@ public final class MvccWriter implements KeySpace {
         }
     }
 
-    /** Makes the version that a change has ended the key's newest one again; there was none if {@code main} is 0. */
+    /** Makes the version at {@code main.sub} the key's latest again, or deletes the key if {@code main} is 0. */
     private void takeBack(byte[] key, long main, int sub) {
         PendingVersion now = change(key);
         long lease = now.lease;
@@ -379,7 +385,10 @@ public final class MvccWriter implements KeySpace {
         }
     }
 
-    /** Ends a key's version, if it has one: the change that is put next names it, and the history has it if it is entered. */
+    /**
+     * Links the next change record to the key's current version, if any, and adds that version to the history index if
+     * requested.
+     */
     private void end(byte[] key, PendingVersion ended, long endMain, boolean isEntered) {
         Records.trailer(trailer, ended.isLive() ? ended.mod : 0, ended.isLive() ? ended.sub : 0, isEntered);
         if (ended.isLive() && isEntered) {
@@ -393,7 +402,7 @@ public final class MvccWriter implements KeySpace {
         batch.append(trailer, 0, trailer.length);
     }
 
-    /** The key's place among the pending changes, which knows its newest version. */
+    /** Returns the pending state of a key, initialized from its committed version on first use. */
     private PendingVersion change(byte[] key) {
         return pending.computeIfAbsent(key, this::committedVersion);
     }
@@ -419,14 +428,14 @@ public final class MvccWriter implements KeySpace {
         compactedRevision = newCompactedRevision;
     }
 
-    /** What was changed up to the last {@link #freeze} since this was asked before. */
+    /** Returns and clears the key changes since the last call. Call this method right after {@link #freeze}. */
     public ChangeBatch takeChanges() {
         ChangeBatch taken = made;
         made = new ChangeBatch(revision);
         return taken;
     }
 
-    /** Puts everything since the last commit into the batch. */
+    /** Adds the latest versions and key counts to the batch, and updates the caches. */
     public void write() {
         List<KeyCounts.Change> counted = new ArrayList<>();
         for (var entry : pending.entrySet()) {
@@ -450,16 +459,16 @@ public final class MvccWriter implements KeySpace {
             if (change.isLive() && change.lease == 0) {
                 cache.put(change.name, change.create, change.mod, change.version, change.sub);
             } else {
-                cache.remove(change.name); // has no room for a lease, which the next change must know
+                cache.remove(change.name); // The cache cannot store a lease ID, which the next change needs.
             }
         }
     }
 
     /**
-     * Goes on from what is in the database, now that the batch is.
+     * Clears the pending changes after their batch was written, and creates a read view of the database.
      *
-     * @param tables what tables beside the keys hold in memory, as it is now
-     * @return the view of it, which is yet to be published
+     * @param tables the current state of the in-memory tables
+     * @return the new view, which the caller must publish
      */
     public View freeze(StoreState state, List<Object> tables) {
         pending.clear();
@@ -488,7 +497,7 @@ public final class MvccWriter implements KeySpace {
         if (readStored(key, withValue, target)) {
             return true;
         }
-        absent.putAbsent(name); // Who creates a key mostly asks for it before, and who waits for one asks again.
+        absent.putAbsent(name); // Missing keys are often created or polled next.
         return false;
     }
 
@@ -570,7 +579,9 @@ public final class MvccWriter implements KeySpace {
         return to == null ? pending.tailMap(range.from(), true) : pending.subMap(range.from(), true, to, false);
     }
 
-    /** Reads what is committed. Whoever asks for the past has seen to it that the past is committed. */
+    /**
+     * Returns a reader of the committed state. Before reading a past revision, the caller must commit pending changes.
+     */
     private ViewReader past() {
         return new ViewReader(committed);
     }

@@ -9,17 +9,17 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Finds the version that a key had at a revision. Every change names the version that it ended, so the versions of a key are a
- * chain that leads back in time; the family of the history has some of them, to enter that chain by. With all of them there, a
- * put would pay for one more search through a skip list, and for its compactions, whether or not anybody ever asks.
+ * Finds the version that a key had at a past revision. Each change links to the version that it replaced, so the
+ * versions of a key form a backward chain. The history index holds only some versions, as entry points into that chain,
+ * because indexing all of them would slow down every put.
  *
  * <p><b>Threads:</b> one at a time.
  */
 final class PastVersions {
-    /** No walk along the chain is longer. */
+    /** One in this many versions of a key is indexed, which bounds the number of links that a read follows. */
     private static final int LONGEST_WALK = 8;
 
-    /** Up to the size of a block of RocksDB's files, one value costs as much to read as another. */
+    /** Values above the RocksDB block size are expensive to read; all smaller ones cost about the same. */
     private static final int DEAR_VALUE_BYTES = 8 << 10;
 
     private final KvDatabase db;
@@ -33,10 +33,11 @@ final class PastVersions {
     }
 
     /**
-     * Tells if the history has to have the version that a put ends: now and then, and where it would be dear to read the put for
-     * no more than its link. What a deletion ends is always there, since no chain leads back from a key that is not.
+     * Returns whether a put must add the version that it replaces to the history index: periodically, and whenever the
+     * new value is too large to read just for its link. Deleted versions are always indexed, because no live key links
+     * to them.
      *
-     * @param version that of the put
+     * @param version the version number that the put creates
      */
     static boolean isEntered(long version, int valueLength) {
         return version % LONGEST_WALK == 0 || valueLength > DEAR_VALUE_BYTES;
@@ -58,7 +59,7 @@ final class PastVersions {
         }
     }
 
-    /** The same for one who walks over the history anyway, and finds {@code history} moved. */
+    /** Finds a key's version at a revision using the caller's history iterator, which this method repositions. */
     boolean find(
             RocksIterator history, byte[] key, long revision, @Nullable StoredVersion newest, StoredVersion found) {
         byte[] sought = Records.historyKey(key, revision, Integer.MAX_VALUE);
@@ -77,7 +78,10 @@ final class PastVersions {
         return newest != null && findBehind(newest, revision, found);
     }
 
-    /** The same for a key of which the history has nothing between that revision and its live version. */
+    /**
+     * Finds a key's version at a revision by following links from its live version. Use it if the history index has no
+     * entry in between.
+     */
     boolean findBehind(StoredVersion newest, long revision, StoredVersion found) {
         if (newest.createRevision() > revision) {
             return false;

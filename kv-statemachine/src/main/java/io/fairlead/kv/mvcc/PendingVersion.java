@@ -6,9 +6,9 @@ import io.fairlead.kv.rocks.Family;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a key since the last commit.
+ * The uncommitted state of one key.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 final class PendingVersion {
     private static final byte[] NOTHING = {};
@@ -24,13 +24,13 @@ final class PendingVersion {
     private byte @Nullable [] keyValue;
     private int valueLength;
 
-    /** A key that is not there. */
+    /** Creates the state of a key that does not exist in the database. */
     PendingVersion(LatestCache.Name name) {
         this.name = name;
         inDatabase = false;
     }
 
-    /** A key with its committed version. */
+    /** Creates the state of an existing key from its committed version. */
     PendingVersion(LatestCache.Name name, long create, long mod, long version, int sub, long lease) {
         this.name = name;
         this.create = create;
@@ -70,7 +70,7 @@ final class PendingVersion {
         keyValue = null;
     }
 
-    /** The serialized key-value; nothing if the key is not there. */
+    /** Returns the serialized key-value, or an empty array if the key is deleted. */
     byte[] bytes() {
         return keyValue == null ? NOTHING : keyValue;
     }

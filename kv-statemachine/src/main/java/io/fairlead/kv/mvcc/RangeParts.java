@@ -7,12 +7,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a range request in parts of whole fields, which put together are what {@link RangeQuery} writes, all from
- * one view. The range is walked over twice: first to know how long the answer is, since that stands in front of it.
+ * Streams a range response from one view, in parts that consist of complete protobuf fields. Together the parts equal
+ * the output of {@link RangeQuery}. The range is scanned twice, because the total length must be sent first.
  *
- * <p><b>Threads:</b> one at a time; {@link #close} any.
+ * <p><b>Threads:</b> one at a time; any thread may call {@link #close}.
  *
- * <p><b>Memory:</b> a part and a value; of keys in another order than theirs, the keys.
+ * <p><b>Memory:</b> one part and one value, plus all keys if the request sorts or filters them.
  */
 public final class RangeParts {
     private static final int KEYS_BETWEEN_LOOKS = 64;
@@ -26,24 +26,24 @@ public final class RangeParts {
     private final HeldView held;
     private long bytes;
     private byte @Nullable [] first;
-    /** What follows the keys. */
+    /** The encoded {@code more} and {@code count} fields, which follow the keys in the response. */
     private final ProtoWriter end = new ProtoWriter(16);
 
-    /** What is left of the range and how many keys of it, if they are asked for in their order. */
+    /** The part of the range that has not been returned yet, for requests in key order. */
     private KeyRange rest;
 
     private long restKeys;
 
-    /** The keys, if they are asked for in another order, and how many of them were read. */
+    /** The matching keys of a request that sorts or filters; null for a plain scan in key order. */
     private @Nullable SortedKeys sorted;
 
     private int sortedRead;
 
-    /** The numbers of a response's fields; 0 for one that it does not have. */
+    /** The protobuf field numbers of a response type; 0 for a field that the type lacks. */
     public enum Fields {
-        /** Those of a {@code RangeResponse}. */
+        /** The field numbers of {@code RangeResponse}. */
         FOUND(RangeQuery.KVS, RangeQuery.MORE, RangeQuery.COUNT),
-        /** Those of a {@code DeleteRangeResponse}. */
+        /** The field numbers of {@code DeleteRangeResponse}. */
         DELETED(3, 0, 2);
 
         private final int versions;
@@ -58,11 +58,11 @@ public final class RangeParts {
     }
 
     /**
-     * Begins to read. The request was checked, and asks for more than a count.
+     * Starts a streamed read. The request must be validated, and must not be count-only.
      *
-     * @param view belongs to this until {@link #close}
-     * @param partBytes where parts end
-     * @param hasGivenUp whether nobody wants the answer any more
+     * @param view owned by this object until {@link #close}
+     * @param partBytes the target size of a part
+     * @param hasGivenUp returns true if the client has canceled the request
      */
     public RangeParts(View view, RangeRequest request, Fields fields, int partBytes, BooleanSupplier hasGivenUp) {
         this.hasGivenUp = hasGivenUp;
@@ -76,10 +76,10 @@ public final class RangeParts {
     }
 
     /**
-     * Finds out how long the answer is.
+     * Computes the length of the response.
      *
-     * @param maxKeyBytes how much may be kept of keys that are to be sorted
-     * @return false if that is not enough, or nobody wants to know
+     * @param maxKeyBytes the memory limit for sorting keys
+     * @return false if that limit is exceeded or the request is canceled
      */
     public boolean measure(long maxKeyBytes) {
         ViewReader keySpace = new ViewReader(view);
@@ -100,7 +100,10 @@ public final class RangeParts {
         return true;
     }
 
-    /** Keeps the first part on the way, mostly it is all there is; of the rest no values are read yet. */
+    /**
+     * Measures a response in key order. It also builds the first part, which is usually the only one; later values are
+     * not read yet.
+     */
     private boolean measureInOrder(ViewReader keySpace) {
         boolean withValues = !request.getKeysOnly();
         ProtoWriter part = new ProtoWriter(512);
@@ -169,12 +172,12 @@ public final class RangeParts {
         return view.state().revision();
     }
 
-    /** How long all parts are together. */
+    /** Returns the total size of all parts. */
     public long bytes() {
         return bytes;
     }
 
-    /** The next part; empty behind the last one, and when this is closed. */
+    /** Returns the next part of the response. The array is empty after the last part and after {@link #close}. */
     public byte[] next() {
         if (!held.tryRetain()) {
             return new byte[0];
@@ -222,7 +225,7 @@ public final class RangeParts {
         }
     }
 
-    /** Gives the view back. */
+    /** Releases the view. */
     public void close() {
         held.close();
     }

@@ -9,8 +9,8 @@ import io.fairlead.kv.wire.ProtoWriter;
 import java.util.Optional;
 
 /**
- * Answers a range request over a key space. Keys are copied from where they are found straight into the response
- * wherever the request leaves them in the order of keys; else they are collected, sorted and cut.
+ * Executes range requests. In key order, records are copied directly into the response. Otherwise the keys are
+ * collected, sorted and truncated to the limit.
  */
 public final class RangeQuery {
     static final int KVS = 2;
@@ -19,12 +19,12 @@ public final class RangeQuery {
 
     private RangeQuery() {}
 
-    /** Why the request cannot be answered over this key space, if so. */
+    /** Returns the error if the requested revision is compacted or in the future. */
     public static Optional<KvError> check(KeySpace keySpace, RangeRequest request) {
         return checkRevision(keySpace, request.getRevision());
     }
 
-    /** Why a revision cannot be read, if so. */
+    /** Returns the error if a revision is compacted, skipped or in the future. */
     public static Optional<KvError> checkRevision(KeySpace keySpace, long revision) {
         if (revision <= 0) {
             return Optional.empty();
@@ -37,7 +37,7 @@ public final class RangeQuery {
                 : Optional.empty();
     }
 
-    /** Writes the response's fields behind the header. The request was checked. */
+    /** Executes a validated range request, and writes the response without its header. */
     public static void answer(KeySpace keySpace, RangeRequest request, ProtoWriter out) {
         KeyRange range = KeyRange.of(
                 request.getKey().toByteArray(), request.getRangeEnd().toByteArray());
@@ -73,7 +73,7 @@ public final class RangeQuery {
         out.int64(COUNT, 1);
     }
 
-    /** Tells if the response has the first keys of the range, in order, all of them or up to the limit. */
+    /** Returns whether a request has no filter and is in ascending key order, so that it needs no sorting. */
     static boolean isInOrder(RangeRequest request) {
         return !hasFilter(request)
                 && request.getSortTarget() == SortTarget.KEY
@@ -92,14 +92,16 @@ public final class RangeQuery {
         out.int64(COUNT, all < 0 ? keySpace.count(range, at) : all);
     }
 
-    /** Writes keys in their order until they have {@code maxBytes}, and whether there are more, but no count. */
+    /**
+     * Writes keys in order until the response reaches {@code maxBytes}. Sets the {@code more} field, but not the count.
+     */
     public static void page(KeySpace keySpace, RangeRequest request, int maxBytes, ProtoWriter out) {
         KeyRange range = KeyRange.of(
                 request.getKey().toByteArray(), request.getRangeEnd().toByteArray());
         firstKeys(keySpace, range, Math.max(request.getRevision(), 0), request, maxBytes, out);
     }
 
-    /** Returns how many keys there are, if all were written; -1 if not. */
+    /** Writes the first keys of a range. Returns their number if the whole range was written, otherwise -1. */
     private static long firstKeys(
             KeySpace keySpace, KeyRange range, long at, RangeRequest request, int maxBytes, ProtoWriter out) {
         long limit = request.getLimit();

@@ -7,7 +7,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Room for what comes out of RocksDB, used again for every read.
+ * Reads key versions from RocksDB into reusable buffers.
  *
  * <p><b>Threads:</b> one at a time.
  */
@@ -22,7 +22,7 @@ final class ReadBuffers {
     private long endedMain;
     private int endedSub;
 
-    /** Reads the newest version of a key as of a revision, if it is among the hot ones. */
+    /** Reads a key's latest version as of a revision from the cache. Returns false on a cache miss. */
     boolean hot(HotVersions hot, byte[] key, long revision, StoredVersion found) {
         return hot.find(key, revision, latest, found);
     }
@@ -41,7 +41,7 @@ final class ReadBuffers {
         return true;
     }
 
-    /** Reads the newest version of the key that an iterator stands on. */
+    /** Reads the latest version of the key at the iterator's position. */
     void latest(
             KvDatabase db, @Nullable ReadOptions at, RocksIterator iterator, boolean withValue, StoredVersion found) {
         int length = iterator.value(latest);
@@ -62,7 +62,7 @@ final class ReadBuffers {
         }
     }
 
-    /** Reads the version that a change made. */
+    /** Reads the version that was written at revision {@code main.sub}. */
     void change(KvDatabase db, @Nullable ReadOptions at, long main, int sub, StoredVersion found) {
         Records.revisionKey(revisionKey, main, sub);
         int length = db.get(Family.REV, at, revisionKey, revisionKey.length, change);
@@ -79,7 +79,7 @@ final class ReadBuffers {
         endedSub = Records.endedSub(change, length);
     }
 
-    /** Reads the version that was ended by the change that was read last, if there was one. */
+    /** Reads the predecessor of the last version read. Returns false if it has none. */
     boolean ended(KvDatabase db, @Nullable ReadOptions at, StoredVersion found) {
         if (endedMain == 0) {
             return false;
@@ -88,13 +88,13 @@ final class ReadBuffers {
         return true;
     }
 
-    /** How long the serialized version is that a change made, without reading all of it. */
+    /** Returns the serialized size of the version at {@code main.sub}, without copying it. */
     int changeLength(KvDatabase db, @Nullable ReadOptions at, long main, int sub) {
         Records.revisionKey(revisionKey, main, sub);
         return db.get(Family.REV, at, revisionKey, revisionKey.length, NOTHING) - Records.TRAILER_BYTES;
     }
 
-    /** Gives huge arrays back. */
+    /** Shrinks buffers that a large value has enlarged. */
     void trim() {
         if (latest.length > KEPT_BYTES) {
             latest = new byte[USUAL_BYTES];

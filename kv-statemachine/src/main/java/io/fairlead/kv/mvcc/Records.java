@@ -7,28 +7,40 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** How keys and values of the column families look. All integers are big-endian, so that bytes sort as numbers. */
+/**
+ * Encodes the keys and values of the MVCC column families. Integers are big-endian, so that byte order equals numeric
+ * order.
+ */
 final class Records {
-    /** main (8), an underscore, sub (8), and for a deletion a t: etcd's own form, since HashKV runs over it. */
+    /**
+     * A revision key is the main revision (8 bytes), an underscore, the sub-revision (8), and a final {@code t} for a
+     * tombstone. This is etcd's format, because HashKV covers these bytes.
+     */
     static final int REVISION_KEY_BYTES = 17;
 
     static final int TOMBSTONE_KEY_BYTES = 18;
 
-    /** Behind the key-value of a change: main (8) and sub (4) of the version it ended; 0 if the key did not exist. */
+    /**
+     * A change record ends with the main revision (8 bytes) and sub-revision (4) of the key's previous version, or
+     * zeros for a new key.
+     */
     static final int TRAILER_BYTES = 12;
 
-    /** In front of the newest version of a key: sub (4), flags (1). */
+    /** The record of a key's latest version starts with its sub-revision (4 bytes) and flags (1). */
     static final int LATEST_HEADER_BYTES = 5;
 
-    /** Larger values stand in the change alone, not with the key. */
+    /** Values above this size are stored only in the change record, and not copied into the key index. */
     static final int MAX_INLINE_VALUE_BYTES = 1024;
 
     static final byte VALUE_ELSEWHERE = 1;
 
-    /** Behind the escaped key of a version that is not the newest: terminator (2), inverted main (8) and sub (4). */
+    /**
+     * A history key is the escaped key, then a terminator (2 bytes) and the inverted main revision (8) and sub-revision
+     * (4).
+     */
     static final int HISTORY_SUFFIX_BYTES = 14;
 
-    /** In the sub of a trailer: the history does not have the version that it names. */
+    /** Set in a trailer's sub-revision if the previous version is not in the history index. */
     private static final int NOT_ENTERED = Integer.MIN_VALUE;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -57,7 +69,7 @@ final class Records {
         putInt(target, 8, isEntered || endedMain == 0 ? endedSub : endedSub | NOT_ENTERED);
     }
 
-    /** The revision of the version that a change ended; 0 if the key did not exist. */
+    /** Returns the revision of the version that a change replaced or deleted; 0 if the key did not exist. */
     static long endedMain(byte[] change, int length) {
         return getLong(change, length - TRAILER_BYTES);
     }
@@ -66,12 +78,12 @@ final class Records {
         return getInt(change, length - Integer.BYTES) & ~NOT_ENTERED;
     }
 
-    /** Tells if the history has the version that a change ended. */
+    /** Returns whether the version that a change replaced or deleted is in the history index. */
     static boolean isEndedEntered(byte[] change, int length) {
         return (getInt(change, length - Integer.BYTES) & NOT_ENTERED) == 0;
     }
 
-    /** The place of a version in the history of its key. */
+    /** Returns the history index key of a version. Newer versions of a key sort first. */
     static byte[] historyKey(byte[] key, long main, int sub) {
         byte[] escaped = escape(key, HISTORY_SUFFIX_BYTES);
         int end = escaped.length - HISTORY_SUFFIX_BYTES;
@@ -82,12 +94,12 @@ final class Records {
         return escaped;
     }
 
-    /** Precedes the history of {@code key} and of all keys behind it. */
+    /** Returns a lower bound for the history entries of {@code key} and all greater keys. */
     static byte[] historyFrom(byte[] key) {
         return escape(key, 0);
     }
 
-    /** Follows the history of {@code key} and precedes that of all keys behind it. */
+    /** Returns a bound that sorts after the history entries of {@code key}, and before those of all greater keys. */
     static byte[] historyBehind(byte[] key) {
         byte[] escaped = escape(key, 2);
         escaped[escaped.length - 2] = ESCAPE;
@@ -95,7 +107,7 @@ final class Records {
         return escaped;
     }
 
-    /** The key of a history record. */
+    /** Extracts the user key from a history index key. */
     static byte[] keyOfHistory(byte[] historyKey, int length) {
         int escapedLength = length - HISTORY_SUFFIX_BYTES;
         byte[] key = new byte[escapedLength];
@@ -103,7 +115,7 @@ final class Records {
         for (int i = 0; i < escapedLength; i++) {
             key[size++] = historyKey[i];
             if (historyKey[i] == ESCAPE) {
-                i++; // the byte behind says that it is a zero
+                i++; // Skip the second byte of an escaped zero.
             }
         }
         return size == escapedLength ? key : Arrays.copyOf(key, size);
@@ -117,7 +129,7 @@ final class Records {
         return ~getInt(historyKey, length - 4);
     }
 
-    /** The serialized {@code mvccpb.KeyValue}. */
+    /** Serializes an {@code mvccpb.KeyValue}. */
     static byte[] keyValue(byte[] key, long create, long mod, long version, ByteString value, long lease) {
         ProtoWriter out = new ProtoWriter(ProtoWriter.bytesSize(StoredVersion.KEY_FIELD, key.length)
                 + ProtoWriter.int64Size(StoredVersion.CREATE_FIELD, create)

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /**
- * When revisions were made, so that people can ask for what there was ten minutes ago. There is a mark for each second in
- * which something changed: its first revision, and the time by the clock of whoever proposed it. Members may note a mark a
- * revision apart after a crash, so marks are no part of what their stores are compared by.
+ * Maps revisions to wall-clock times, for reads such as "10 minutes ago". For each second with writes, a mark stores
+ * the first revision and its proposer's clock. After a crash, members may place a mark at different revisions, so marks
+ * are not part of the store hash.
  *
- * <p><b>Threads:</b> the applier; what is static, any.
+ * <p><b>Threads:</b> the applier thread; any thread may call the static methods.
  */
 public final class RevisionTimes {
-    /** Nobody knows. */
+    /** The value for a time that is not known. */
     public static final long UNKNOWN = 0;
 
     private static final byte[] PREFIX = "time/".getBytes(StandardCharsets.US_ASCII);
     private static final long APART_MILLIS = 1_000;
-    /** A clock that goes back so far was wrong before; one that goes back less is another member's. */
+    /** A clock that moves back by more than this was corrected. A smaller step back is skew between members. */
     private static final long WRONG_MILLIS = 60_000;
 
     private static final int LINEAR_MARKS = 3_600;
@@ -31,7 +31,7 @@ public final class RevisionTimes {
 
     private record Mark(long revision, long millis) {}
 
-    /** Goes on where the database ends; marks go to {@code batch}. */
+    /** Loads the latest time mark from the database. New marks are written to {@code batch}. */
     public RevisionTimes(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
         try (RocksIterator records = db.iterator(Family.META, null)) {
@@ -40,7 +40,10 @@ public final class RevisionTimes {
         }
     }
 
-    /** A revision was made, and perhaps others right behind it; {@code clockMillis} is {@link #UNKNOWN} if nobody said when. */
+    /**
+     * Records the time of a command's first revision, at most once per second. Does nothing if {@code clockMillis} is
+     * {@link #UNKNOWN}.
+     */
     public void made(long revision, long clockMillis) {
         if (clockMillis != UNKNOWN
                 && (clockMillis >= newestMillis + APART_MILLIS || clockMillis < newestMillis - WRONG_MILLIS)) {
@@ -49,7 +52,7 @@ public final class RevisionTimes {
         }
     }
 
-    /** Deletes the marks of revisions that cannot be read any more, but for the last one before {@code end}. */
+    /** Deletes the time marks of compacted revisions, except for the last one at or before {@code end}. */
     static void forget(KvDatabase db, BatchBuffer batch, long from, long end) {
         try (RocksIterator records = db.iterator(Family.META, null)) {
             Mark last = markAt(db, records, end);
@@ -64,7 +67,10 @@ public final class RevisionTimes {
         }
     }
 
-    /** When a revision was made, in milliseconds since 1970 and to a second; {@link #UNKNOWN} for very old ones. */
+    /**
+     * Returns when a revision was created, in epoch milliseconds with a precision of 1 second; {@link #UNKNOWN} if no
+     * mark covers it.
+     */
     public static long timeOf(View view, long revision) {
         KvDatabase db = view.database();
         try (RocksIterator records = db.iterator(Family.META, view.readOptions())) {
@@ -74,13 +80,13 @@ public final class RevisionTimes {
     }
 
     /**
-     * The newest revision at a moment, to a second. The marks of the last hour are looked at one by one, so that those of a
-     * clock that was wrong before do not matter; what is older is found by halves.
+     * Returns the latest revision at a point in time, with a precision of 1 second. The newest 3,600 marks are scanned
+     * linearly, so that an earlier wrong clock cannot affect the result. Older marks are found by binary search.
      */
     public static long revisionAt(View view, long millis) {
         KvDatabase db = view.database();
         try (RocksIterator records = db.iterator(Family.META, view.readOptions())) {
-            long later = view.state().revision() + 1; // the first revision that is known to be later
+            long later = view.state().revision() + 1; // The lowest revision known to be after the requested time.
             Mark mark = markAt(db, records, later - 1);
             for (int i = 0; i < LINEAR_MARKS && mark != null; i++) {
                 if (mark.millis <= millis) {

@@ -6,10 +6,10 @@ import java.nio.ByteOrder;
 import java.security.SecureRandom;
 
 /**
- * SipHash-2-4 with 128 bits (Aumasson and Bernstein): without its key nobody can make two inputs collide, and by chance
- * none ever do.
+ * SipHash-2-4 with 128-bit output (Aumasson and Bernstein). Collisions cannot be constructed without the secret key,
+ * and random ones are negligible.
  *
- * <p><b>Threads:</b> one at a time; the result of the last {@link #hash} stays in {@link #high} and {@link #low}.
+ * <p><b>Threads:</b> one at a time. {@link #high} and {@link #low} return the result of the last {@link #hash}.
  */
 final class SipHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -28,7 +28,6 @@ final class SipHash {
         this.key1 = key1;
     }
 
-    /** With a key that nobody knows. */
     static SipHash withRandomKey() {
         SecureRandom random = new SecureRandom();
         return new SipHash(random.nextLong(), random.nextLong());

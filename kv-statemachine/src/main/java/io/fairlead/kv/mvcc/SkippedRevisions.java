@@ -13,12 +13,12 @@ public record SkippedRevisions(long after, long last, boolean isProvisional) {
     /** No revision was skipped. */
     public static final SkippedRevisions NONE = new SkippedRevisions(0, 0, false);
 
-    /** Whether a revision has no state here. */
+    /** Returns whether a revision was skipped, and so cannot be read. */
     public boolean contains(long revision) {
         return after < revision && revision < last;
     }
 
-    /** Whether a client that wants all changes from a revision on already knows some that never happened here. */
+    /** Returns whether a watcher that starts at this revision may have seen writes that the restore lost. */
     public boolean misleadFrom(long revision) {
         return after + 1 < revision && revision <= last;
     }

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * The keys that a request asks for in another order than theirs, or chosen by their revisions. What they are sorted by is
- * kept with them and nothing else: their versions are read when they are needed.
+ * Collects the keys of a range request that sorts or filters. Only the keys and their sort fields are kept; full
+ * versions are read later.
  *
- * <p><b>Memory:</b> in proportion to the request's limit; without one, to the keys, up to {@code maxBytes}.
+ * <p><b>Memory:</b> proportional to the request's limit, or else to the number of keys, up to {@code maxBytes}.
  */
 final class SortedKeys {
     private static final int OVERHEAD_BYTES = 100;
@@ -28,7 +28,7 @@ final class SortedKeys {
     private long passed;
     private long count;
 
-    /** A key, and whatever it can be sorted by. */
+    /** A matching key with the fields by which it can be sorted. */
     private static final class Hit {
         final byte[] key;
         final byte[] value;
@@ -67,10 +67,10 @@ final class SortedKeys {
     }
 
     /**
-     * Collects and sorts the keys.
+     * Collects and sorts the matching keys.
      *
-     * @param size tells how long a version will be, for {@link #versionSize}
-     * @return false if there are too many
+     * @param size computes a version's serialized size, for {@link #versionSize}
+     * @return false if the keys exceed the memory limit
      */
     boolean read(KeySpace keySpace, KeyRange range, long at, ToIntFunction<StoredVersion> size) {
         long limit = request.getLimit();
@@ -99,7 +99,7 @@ final class SortedKeys {
         return true;
     }
 
-    /** Hits come in the order of their keys, and sorting is stable: so equal ones stay in that order. */
+    /** Sorts the matches and applies the limit. The sort is stable, so ties stay in key order. */
     private void sortAndCut() {
         hits.sort(order);
         if (request.getLimit() > 0 && hits.size() > request.getLimit()) {
@@ -108,7 +108,7 @@ final class SortedKeys {
         }
     }
 
-    /** How many keys are asked for. */
+    /** Returns the number of keys in the response. */
     int size() {
         return hits.size();
     }
@@ -117,17 +117,17 @@ final class SortedKeys {
         return hits.get(place).key;
     }
 
-    /** How long the key's serialized version is, as far as it was asked for. */
+    /** Returns the serialized size that a key's version has in the response. */
     int versionSize(int place) {
         return hits.get(place).size;
     }
 
-    /** Tells if there are more keys than the request's limit allows. */
+    /** Returns whether there are more keys than the request's limit allows. */
     boolean hasMore() {
         return request.getLimit() > 0 && passed > request.getLimit();
     }
 
-    /** How many keys the range has, whatever filters and limit say. */
+    /** Returns the number of keys in the range, ignoring filters and the limit. */
     long count() {
         return count;
     }

@@ -13,11 +13,10 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Checksums over all changes up to a revision, equal on all members and equal to etcd's HashKV: CRC32C over the name of
- * etcd's bucket and over key and value of every change, less those that a compaction has made obsolete, whether or not
- * they are gone already.
+ * Hashes all changes up to a revision, exactly as etcd's HashKV does: a CRC32C of the bucket name and of each change's
+ * key and value. Compacted changes are excluded even if they are still on disk, so all members get the same hash.
  *
- * <p><b>Threads:</b> one at a time; takes long.
+ * <p><b>Threads:</b> one at a time. Hashing reads the whole history.
  */
 public final class StoreHash {
     private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
@@ -40,7 +39,7 @@ public final class StoreHash {
         anythingLive = keys.count(KeyRange.all(), revision) > 0;
     }
 
-    /** The hash at a revision that can be read. */
+    /** Returns the HashKV checksum at a revision, which must be readable. */
     public static int hashKv(View view, long revision) {
         return new StoreHash(view, revision, () -> false).run();
     }
@@ -72,8 +71,8 @@ public final class StoreHash {
     }
 
     /**
-     * Tells if a change at or before the compacted revision counts: if its version is live at the hashed revision. With
-     * nothing live there, etcd takes all that its compaction has left.
+     * Returns whether to hash a change at or before the compacted revision. It is hashed if its version is live at the
+     * hashed revision. If no key is live there, etcd hashes all versions that survived the compaction.
      */
     private boolean isKept(byte[] changeKey, long main, byte[] key) {
         if (changeKey.length == Records.TOMBSTONE_KEY_BYTES) {
@@ -83,18 +82,18 @@ public final class StoreHash {
     }
 
     /**
-     * A checksum over everything that must be equal on all members that have applied the same entries.
+     * Hashes all state that must be equal on members that have applied the same entries.
      *
-     * @param tables adds what is beside the keys
+     * @param tables adds the unversioned tables to the checksum
      */
     public static long hash(View view, Consumer<Checksum> tables) {
         return hash(view, tables, () -> false).orElseThrow();
     }
 
     /**
-     * As {@link #hash(View, Consumer)}, for who may lose interest.
+     * Computes {@link #hash(View, Consumer)} with support for cancellation.
      *
-     * @return empty if {@code hasGivenUp} says so
+     * @return the hash, or empty if the call was canceled
      */
     public static OptionalLong hash(View view, Consumer<Checksum> tables, BooleanSupplier hasGivenUp) {
         CRC32C rest = new CRC32C();

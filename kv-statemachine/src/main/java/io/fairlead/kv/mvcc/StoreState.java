@@ -9,17 +9,17 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store's single numbers, written with every batch.
+ * The store's log position and revisions, written with every batch.
  *
- * @param appliedIndex the last log entry whose effect is in the store
+ * @param appliedIndex the index of the last applied log entry
  * @param appliedTerm that entry's term
- * @param revision the newest revision; 1 when fresh
- * @param compactedRevision the oldest revision that can be read; -1 when nothing was compacted
- * @param skipped the revisions that were left out when the store was made of a backup
+ * @param revision the latest revision; 1 in a new store
+ * @param compactedRevision the oldest readable revision; -1 if nothing was compacted
+ * @param skipped the revisions that were skipped after a restore
  */
 public record StoreState(
         long appliedIndex, long appliedTerm, long revision, long compactedRevision, SkippedRevisions skipped) {
-    /** A store into which nothing was written. */
+    /** The state of a new, empty store. */
     public static final StoreState FRESH = new StoreState(0, 0, 1, -1, SkippedRevisions.NONE);
 
     private static final byte[] KEY = "state".getBytes(StandardCharsets.US_ASCII);
@@ -28,19 +28,22 @@ public record StoreState(
     private static final int BYTES_IF_SKIPPED = BYTES + 16;
 
     /**
-     * Behind the numbers: the history may lack versions. A build that does not know this would read the past wrongly, and refuses
-     * a record of this length.
+     * A final marker byte which means that the history index may omit versions. Older builds would misread past
+     * revisions, and reject the record because of this extra byte.
      */
     private static final byte SPARSE_HISTORY = 1;
-    /** In place of {@link #SPARSE_HISTORY}. A build that would not extend the skipped revisions refuses the record. */
+    /**
+     * Replaces the {@link #SPARSE_HISTORY} marker while the skipped revisions are provisional. Builds that cannot
+     * extend them reject the record.
+     */
     private static final byte PROVISIONAL_SKIP = 2;
 
-    /** The state that the newest batch has left. */
+    /** Reads the state after the last written batch. */
     public static StoreState read(KvDatabase db) {
         return of(db.get(Family.META, KEY));
     }
 
-    /** The state as a crash now would leave it. */
+    /** Reads the state that is flushed to disk, and so would survive a crash. */
     public static StoreState readPersisted(KvDatabase db) {
         return of(db.getPersisted(Family.META, KEY));
     }

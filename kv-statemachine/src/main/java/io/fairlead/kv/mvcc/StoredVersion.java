@@ -8,10 +8,10 @@ import io.fairlead.kv.wire.ProtoWriter;
 import java.util.Arrays;
 
 /**
- * One version of a key, read in place from a serialized {@code mvccpb.KeyValue}. Made once and filled again and again
- * while a range is walked over.
+ * One version of a key, parsed in place from a serialized {@code mvccpb.KeyValue}. A scan reuses one instance for all
+ * keys.
  *
- * <p><b>Threads:</b> one at a time. <b>Memory:</b> valid until whoever filled it goes on.
+ * <p><b>Threads:</b> one at a time. <b>Memory:</b> the contents are valid only until the next read.
  */
 public final class StoredVersion {
     static final int KEY_FIELD = 1;
@@ -38,7 +38,7 @@ public final class StoredVersion {
     private int sub;
     private boolean valueElsewhere;
 
-    /** Looks at a serialized key-value from here on. */
+    /** Parses a serialized key-value without copying it, replacing the previous contents. */
     void read(byte[] source, int from, int size, int subRevision, boolean withoutValue) {
         bytes = source;
         offset = from;
@@ -93,7 +93,7 @@ public final class StoredVersion {
         return modRevision;
     }
 
-    /** This version's place among the changes of its revision. */
+    /** Returns the sub-revision: the position of this change within its revision. */
     public int sub() {
         return sub;
     }
@@ -118,12 +118,11 @@ public final class StoredVersion {
         return Arrays.copyOfRange(bytes, valueOffset, valueOffset + valueLength);
     }
 
-    /** How long the value is. */
     public int valueLength() {
         return valueLength;
     }
 
-    /** How long the serialized key-value is. */
+    /** Returns the serialized size of the key-value, with or without the value. */
     int size(boolean withValue) {
         return withValue ? length : length - (valueFieldTo - valueFieldFrom);
     }
@@ -133,7 +132,7 @@ public final class StoredVersion {
         return Arrays.copyOfRange(bytes, offset, offset + length);
     }
 
-    /** A copy as a message. The value must have been read. */
+    /** Returns a copy of this version as a protobuf message. The value must have been read. */
     public KeyValue toMessage() {
         return KeyValue.newBuilder()
                 .setKey(ByteString.copyFrom(bytes, keyOffset, keyLength))

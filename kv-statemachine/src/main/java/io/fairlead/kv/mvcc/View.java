@@ -7,10 +7,10 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
 /**
- * The whole store as it was after one batch. The applier publishes one after each batch; what a reader sees is exactly
- * the state at its revision, whatever is applied meanwhile.
+ * An immutable, reference-counted snapshot of the whole store. The applier publishes one after each batch, and later
+ * writes do not affect it.
  *
- * <p><b>Threads:</b> any; whoever uses it holds a reference.
+ * <p><b>Threads:</b> any thread that holds a reference.
  */
 public final class View {
     private final AtomicInteger references = new AtomicInteger(1);
@@ -33,7 +33,7 @@ public final class View {
         this.tables = tables;
     }
 
-    /** Takes a reference, unless the view is gone. */
+    /** Takes a reference. Returns false if the view has already been freed. */
     public boolean tryRetain() {
         int held = references.get();
         while (held > 0) {
@@ -45,7 +45,7 @@ public final class View {
         return false;
     }
 
-    /** Gives a reference up. */
+    /** Releases a reference. Releasing the last one frees the RocksDB snapshot. */
     public void release() {
         if (references.decrementAndGet() == 0) {
             readOptions.close();
@@ -54,12 +54,12 @@ public final class View {
         }
     }
 
-    /** Revision, compaction and applied entry of this state. */
+    /** Returns the revision, compacted revision and applied index of this view. */
     public StoreState state() {
         return state;
     }
 
-    /** What a table beside the keys held in memory at this state; immutable. */
+    /** Returns the immutable contents of an in-memory table, such as the alarms, as of this view. */
     public <T> T table(Class<T> type) {
         for (Object table : tables) {
             if (type.isInstance(table)) {
@@ -87,27 +87,27 @@ public final class View {
         database.flush(false);
     }
 
-    /** Bytes of files and memory tables. */
+    /** Returns the total size of the database's files and memtables. */
     public long sizeBytes() {
         return database.sizeBytes();
     }
 
-    /** About the bytes of what is neither overwritten nor deleted. */
+    /** Estimates the size of the data that is neither overwritten nor deleted. */
     public long liveBytes() {
         return database.liveBytes();
     }
 
-    /** Where this state can be read, with {@link #readOptions}. */
+    /** Returns the database. Read it with {@link #readOptions} to see this view's state. */
     public KvDatabase database() {
         return database;
     }
 
-    /** What pins this state. */
+    /** Returns the read options that select this view's RocksDB snapshot. */
     public ReadOptions readOptions() {
         return readOptions;
     }
 
-    /** Some of the newest versions, of this state and of later ones. */
+    /** Returns the cache of recently written versions, which may be newer than this view. */
     HotVersions hot() {
         return hot;
     }

@@ -9,12 +9,12 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads a view: the present from the families of live keys, the past from these and the history of each key.
+ * Reads keys from a view. The latest revision comes from the key index, and past revisions also use the history index.
  *
- * <p><b>Threads:</b> one at a time; any number of readers of one view.
+ * <p><b>Threads:</b> one at a time. Several readers may share a view.
  */
 public final class ViewReader implements KeySpace {
-    /** Walking over a change costs about as much as walking over this many keys. */
+    /** The cost of scanning one change record, relative to scanning one key. */
     private static final int CHANGE_COST = 1;
 
     private static final ThreadLocal<ReadBuffers> BUFFERS = ThreadLocal.withInitial(ReadBuffers::new);
@@ -56,7 +56,7 @@ public final class ViewReader implements KeySpace {
         return new PastVersions(view, buffers).find(key, revision, live ? found : null, found);
     }
 
-    /** Tells if a key had the version of a change at a revision. */
+    /** Returns whether the change at {@code main.sub} was the key's current version at {@code revision}. */
     boolean wasLive(byte[] key, long main, int sub, long revision) {
         StoredVersion found = new StoredVersion();
         return get(key, revision, false, found) && found.modRevision() == main && found.sub() == sub;
@@ -75,7 +75,7 @@ public final class ViewReader implements KeySpace {
         buffers.trim();
     }
 
-    /** How long the serialized version is with its value, which need not have been read. */
+    /** Returns the serialized size of a version including its value, even if the value has not been read. */
     int sizeOf(StoredVersion version) {
         return version.isValueElsewhere()
                 ? buffers.changeLength(db, at, version.modRevision(), version.sub())
@@ -138,7 +138,10 @@ public final class ViewReader implements KeySpace {
         return count[0];
     }
 
-    /** Counts the live keys from a key to another as of a state; null for now, and for no end. */
+    /**
+     * Counts the live keys in {@code [from, to)}. Null read options select the latest state, and a null {@code to}
+     * means no upper bound.
+     */
     static long countKeys(KvDatabase db, @Nullable ReadOptions at, byte[] from, byte @Nullable [] to) {
         long count = 0;
         try (BoundedIterator inRange = new BoundedIterator(db, Family.KEY, at, to)) {
@@ -154,7 +157,7 @@ public final class ViewReader implements KeySpace {
         return revision == 0 || revision == view.state().revision();
     }
 
-    /** Walks over the live keys and over the history side by side, key by key. */
+    /** Scans a range at a past revision by merging the key index with the history index. */
     private final class PastScan {
         private final KeyRange range;
         private final long revision;
@@ -203,7 +206,7 @@ public final class ViewReader implements KeySpace {
             }
         }
 
-        /** Reads the version of the next key, which is live, or has a history, or both. */
+        /** Finds the past version of the scan's current key, which is in the key index, the history index, or both. */
         private boolean findPast(RocksIterator history, byte @Nullable [] historyKey, boolean isLiveNow) {
             return historyKey == null
                     ? versions.findBehind(live, revision, past)

@@ -3,14 +3,15 @@ package io.fairlead.kv.mvcc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the newest view from the applier to readers.
+ * Publishes the latest view of the store to readers.
  *
- * <p><b>Threads:</b> {@link #publish} and {@link #close}, the applier; {@link #acquire}, any.
+ * <p><b>Threads:</b> only the applier thread calls {@link #publish} and {@link #close}; any thread may call
+ * {@link #acquire}.
  */
 public final class Views {
     private volatile @Nullable View current;
 
-    /** Makes a view the one that readers get. What was written before is visible to whoever gets it. */
+    /** Replaces the current view. All earlier writes are visible to a thread that acquires the new one. */
     public void publish(View next) {
         View previous = current;
         current = next;
@@ -19,7 +20,7 @@ public final class Views {
         }
     }
 
-    /** Takes the newest view; to be given back with {@link View#release}. */
+    /** Returns the latest view, which the caller must {@linkplain View#release release}. */
     public View acquire() {
         while (true) {
             View view = current;
@@ -29,7 +30,7 @@ public final class Views {
             if (view.tryRetain()) {
                 return view;
             }
-            Thread.onSpinWait(); // replaced just now
+            Thread.onSpinWait(); // The view was just replaced; retry with the new one.
         }
     }
 
@@ -39,12 +40,11 @@ public final class Views {
         return view != null && view.state().skipped().isProvisional();
     }
 
-    /** Tells if there is something to read. */
     public boolean isOpen() {
         return current != null;
     }
 
-    /** Ends reading; views that are held stay valid. */
+    /** Rejects new reads. Views that were already acquired stay valid. */
     public void close() {
         View last = current;
         current = null;

@@ -46,7 +46,7 @@ final class Watermark {
         }
     }
 
-    /** Whoever waits, now or before {@link #resume}, would wait in vain. */
+    /** Fails the current waiters, and new waiters for unreached values until {@link #resume} is called. */
     void fail(RuntimeException why) {
         List<Waiting> all;
         synchronized (this) {
@@ -57,7 +57,7 @@ final class Watermark {
         all.forEach(one -> one.future.completeExceptionally(why));
     }
 
-    /** The number may grow again. */
+    /** Clears the failure, so that callers can wait for the value again. */
     synchronized void resume() {
         failure = null;
     }

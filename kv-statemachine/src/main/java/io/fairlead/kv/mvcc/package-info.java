@@ -1,7 +1,7 @@
 /**
- * The versioned key space: one write batch per apply batch, ranges at a revision, compaction. Internal.
+ * The multi-version (MVCC) key space: batched writes, range reads at a revision, and compaction. Internal.
  *
- * <p>Writing belongs to the applier.
+ * <p>Only the applier thread writes keys.
  */
 @NullMarked
 package io.fairlead.kv.mvcc;

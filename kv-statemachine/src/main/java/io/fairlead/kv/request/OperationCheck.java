@@ -6,11 +6,11 @@ import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import java.util.Optional;
 
-/** What can be wrong with a single operation whatever the store holds. */
+/** Validates range, put and delete requests without reading the store. */
 public final class OperationCheck {
     private OperationCheck() {}
 
-    /** Why the request is wrong, if so. */
+    /** Returns the error if a range request has no key or an unknown sort option. */
     public static Optional<KvError> check(RangeRequest request) {
         if (request.getKey().isEmpty()) {
             return Optional.of(KvError.KEY_NOT_PROVIDED);
@@ -20,7 +20,7 @@ public final class OperationCheck {
         return isKnown ? Optional.empty() : Optional.of(KvError.INVALID_SORT_OPTION);
     }
 
-    /** Why the request is wrong, if so. */
+    /** Returns the error if a put has no key, or has a value or lease that it also asks to ignore. */
     public static Optional<KvError> check(PutRequest request) {
         if (request.getKey().isEmpty()) {
             return Optional.of(KvError.KEY_NOT_PROVIDED);
@@ -34,7 +34,7 @@ public final class OperationCheck {
         return Optional.empty();
     }
 
-    /** Why the request is wrong, if so. */
+    /** Returns the error if a delete request has no key. */
     public static Optional<KvError> check(DeleteRangeRequest request) {
         return request.getKey().isEmpty() ? Optional.of(KvError.KEY_NOT_PROVIDED) : Optional.empty();
     }

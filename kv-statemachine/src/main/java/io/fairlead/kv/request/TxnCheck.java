@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What can be wrong with a transaction whatever the store holds. */
+/** Validates transactions without reading the store. */
 public final class TxnCheck {
     private TxnCheck() {}
 
@@ -27,7 +27,7 @@ public final class TxnCheck {
         return isClean ? Optional.empty() : Optional.of(KvError.DUPLICATE_KEY);
     }
 
-    /** Most branches do one thing, which cannot collide with another. */
+    /** Returns whether no two writes of a branch conflict. The common case of a single operation needs no analysis. */
     private static boolean isClean(List<RequestOp> branch) {
         return branch.isEmpty()
                 || (branch.size() == 1 && !branch.get(0).hasRequestTxn())
@@ -121,7 +121,9 @@ public final class TxnCheck {
             return puts.add(key);
         }
 
-        /** A deletion without end is let through beside any put, and executed in its turn: etcd does so. */
+        /**
+         * Records a deleted range. As in etcd, a range without an upper bound never counts as a conflict with a put.
+         */
         private void addDelete(DeleteRangeRequest delete) {
             KeyRange range = KeyRange.of(
                     delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray());

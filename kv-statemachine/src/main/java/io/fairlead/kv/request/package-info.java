@@ -1,7 +1,7 @@
 /**
- * What can be said about requests without the store. Internal; {@link io.fairlead.kv.KvRequests} is the way in.
+ * Request validation that does not need the store. Internal; use {@link io.fairlead.kv.KvRequests}.
  *
- * <p>Belongs to nobody: there is no state.
+ * <p>The classes are stateless and thread-safe.
  */
 @NullMarked
 package io.fairlead.kv.request;

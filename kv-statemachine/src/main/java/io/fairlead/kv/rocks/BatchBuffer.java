@@ -29,7 +29,7 @@ public final class BatchBuffer {
         buffer = new byte[capacity];
     }
 
-    /** Forgets everything, keeps the array unless it has become huge. */
+    /** Empties the batch. The buffer is reused unless it has grown very large. */
     public void clear() {
         if (buffer.length > 8 << 20) {
             buffer = new byte[1 << 20];
@@ -38,12 +38,12 @@ public final class BatchBuffer {
         count = 0;
     }
 
-    /** Number of records. */
+    /** Returns the number of records in the batch. */
     public int count() {
         return count;
     }
 
-    /** Bytes of all records. */
+    /** Returns the serialized size of the batch. */
     public int sizeBytes() {
         return size;
     }
@@ -69,14 +69,14 @@ public final class BatchBuffer {
         start(DELETE, family, key, keyLength, 0);
     }
 
-    /** A part of a value whose header was written before. */
+    /** Appends bytes to the value that {@link #putHeader} started. */
     public void append(byte[] source, int offset, int length) {
         ensure(length);
         System.arraycopy(source, offset, buffer, size, length);
         size += length;
     }
 
-    /** The batch as RocksDB reads it. */
+    /** Returns the batch in RocksDB's serialized format. */
     byte[] toBytes() {
         ByteBuffer.wrap(buffer).order(ByteOrder.LITTLE_ENDIAN).putInt(COUNT_OFFSET, count);
         return Arrays.copyOf(buffer, size);

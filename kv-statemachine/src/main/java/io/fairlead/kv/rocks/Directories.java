@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The store's directories: one generation of the database each, and a file that names the present one. A restored
- * snapshot becomes a new generation, and replacing that file is the moment at which it counts; a crash before leaves the
- * old generation, a crash behind the new one.
+ * Manages the store's directories: one per database generation, and a {@code CURRENT} file that names the active one.
+ * An installed snapshot becomes a new generation, which takes effect atomically when that file is replaced.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class Directories {
     private static final String CURRENT = "CURRENT";
@@ -33,7 +32,7 @@ public final class Directories {
         this.generation = generation;
     }
 
-    /** Finds the present generation, or starts the first one, and deletes what crashes left behind. */
+    /** Finds the active database directory or creates the first one, and deletes directories left over from crashes. */
     public static Directories open(Path base) {
         try {
             Files.createDirectories(base);
@@ -63,25 +62,25 @@ public final class Directories {
         }
     }
 
-    /** Where the present generation is. */
+    /** Returns the directory of the active database. */
     public Path current() {
         return base.resolve(GENERATION + generation);
     }
 
-    /** Where the next generation is to be built; empty. */
+    /** Creates an empty directory for the next database generation. */
     public Path next() throws IOException {
         Path next = base.resolve(GENERATION + (generation + 1));
         delete(next);
         return Files.createDirectory(next);
     }
 
-    /** Where the next checkpoint is to be made; not there yet. */
+    /** Returns an unused path for a checkpoint, without creating the directory. */
     public Path newCheckpoint() {
         checkpoints++;
         return base.resolve(CHECKPOINT + checkpoints);
     }
 
-    /** Makes the next generation the present one. Its files are durable already. */
+    /** Activates the next database generation. Its files must already be synced. */
     public void switchToNext() throws IOException {
         syncDirectory(base.resolve(GENERATION + (generation + 1)));
         syncDirectory(base); // CURRENT must never name a directory that a crash can lose.

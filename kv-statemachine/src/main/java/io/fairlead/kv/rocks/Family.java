@@ -4,19 +4,24 @@ import java.nio.charset.StandardCharsets;
 
 /** The column families, in the order in which they are created. */
 public enum Family {
-    /** Single records: revision and applied index, progress of compaction, alarms, users and roles. */
+    /** Metadata: the revision, applied index, compaction progress, alarms, users and roles. */
     META(0, "meta"),
 
-    /** Every change by revision: key as etcd's, value as etcd's with the revision of the version before behind it. */
+    /**
+     * All changes by revision, in etcd's format. Each value is followed by the revision of the key's previous version.
+     */
     REV(1, "rev"),
 
-    /** Live keys with their newest version. */
+    /** The key index: every live key with its latest version. */
     KEY(2, "key"),
 
-    /** Some versions that are not the newest any more, by key and falling revision, with the revision that ended them. */
+    /**
+     * The history index: a subset of the superseded versions, by key and descending revision. The value is the revision
+     * that superseded the version.
+     */
     HISTORY(3, "history"),
 
-    /** How many live keys there are from one fence key to the next. */
+    /** The number of live keys in each bucket of adjacent keys, for fast range counts. */
     COUNT(4, "count"),
 
     /** Leases by id. */
@@ -33,7 +38,7 @@ public enum Family {
         this.columnName = columnName;
     }
 
-    /** The family's place in arrays. */
+    /** Returns this column family's index in per-family arrays. */
     int slot() {
         return slot;
     }

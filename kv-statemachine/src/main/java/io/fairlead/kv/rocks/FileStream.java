@@ -15,12 +15,12 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * A directory of files as one stream: magic and format (4 bytes each), then per file a one (1 byte), its name
- * (modified UTF-8 behind its length), its length (8) and its bytes; a zero (1) and the CRC32C of all before it (8) end
- * it. Integers are big-endian.
+ * Serializes a directory of files as one stream. The stream starts with a magic number and a format version (4 bytes
+ * each). Each file has a marker byte 1, its name (length-prefixed modified UTF-8), its length (8) and its contents. A
+ * marker byte 0 and the CRC32C of all preceding bytes (8) end the stream. Integers are big-endian.
  */
 public final class FileStream {
-    private static final int MAGIC = 0x464C4B56; // FLKV
+    private static final int MAGIC = 0x464C4B56; // "FLKV" in ASCII.
     private static final int FORMAT = 1;
     private static final int FILE = 1;
     private static final int END = 0;

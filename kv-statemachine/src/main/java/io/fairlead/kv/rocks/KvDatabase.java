@@ -37,11 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One RocksDB with the store's column families. It writes no log of its own, the Raft log is its log; all column
- * families are flushed together, so what a crash leaves is the state after some batch.
+ * A RocksDB instance with the store's column families. Its write-ahead log is disabled, because the Raft log serves as
+ * one. All families are flushed atomically, so a crash leaves the state after some complete batch.
  *
- * <p><b>Threads:</b> reading, any; writing, one at a time for each family. Whoever uses it holds a reference ({@link
- * #retain}, {@link #release}); it is closed with the last.
+ * <p><b>Threads:</b> any thread may read; one at a time may write each family. The database is reference-counted
+ * ({@link #retain}, {@link #release}).
  */
 public final class KvDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(KvDatabase.class);
@@ -114,7 +114,10 @@ public final class KvDatabase {
         }
     }
 
-    /** A new key or lease is looked for first. Without a filter, that searches every memory table and level. */
+    /**
+     * Returns whether a family has a Bloom filter. Creating a key or lease first looks it up, which would otherwise
+     * search every memtable and level.
+     */
     private static boolean hasFilter(Family family) {
         return family == Family.KEY || family == Family.LEASE;
     }
@@ -137,7 +140,7 @@ public final class KvDatabase {
                 .setMemtablePrefixBloomSizeRatio(hasFilter(family) ? KEY_FILTER_SHARE : 0)
                 .setWriteBufferSize(memtableBytes(family))
                 .setMaxWriteBufferNumber(4)
-                // A block counts toward the quota as soon as it is allocated.
+                // Arena blocks are small, because a whole block counts toward the quota once it is allocated.
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
                 .setTargetFileSizeBase(32L << 20)
                 .setLevelCompactionDynamicLevelBytes(true)
@@ -145,8 +148,8 @@ public final class KvDatabase {
     }
 
     /**
-     * For a family whose keys come in their order, so that its files can sink to the last level as they are. RocksDB would write
-     * each of them anew there as soon as a view is given up, in case that has kept something from being deleted.
+     * Returns the options for a family that is written in key order, whose files can move to the last level unchanged.
+     * They delay bottommost compaction, which would otherwise rewrite those files when a snapshot is released.
      */
     private static ColumnFamilyOptions writtenOnce() {
         Properties withoutSetter = new Properties();
@@ -154,7 +157,6 @@ public final class KvDatabase {
         return requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter));
     }
 
-    /** Where the files are. */
     public Path directory() {
         return directory;
     }
@@ -164,7 +166,7 @@ public final class KvDatabase {
         return new BatchBuffer(familyIds, 64 << 10);
     }
 
-    /** Makes a batch visible, as a whole. */
+    /** Writes a batch atomically. */
     public void write(BatchBuffer batch) {
         try (WriteBatch nativeBatch = new WriteBatch(batch.toBytes())) {
             db.write(writeOptions, nativeBatch);
@@ -174,10 +176,10 @@ public final class KvDatabase {
     }
 
     /**
-     * Reads a value into the start of {@code target}, cut off where that ends.
+     * Reads a value into {@code target}, truncating it if the array is too short.
      *
      * @param at the read options that select a snapshot; null reads the latest state
-     * @return the value's length, also if it was cut off; negative if there is none
+     * @return the value's full length; negative if the key does not exist
      */
     public int get(Family family, @Nullable ReadOptions at, byte[] key, int length, byte[] target) {
         try {
@@ -196,7 +198,7 @@ public final class KvDatabase {
         }
     }
 
-    /** Reads a value as it would be after a crash now; null if there is none. */
+    /** Reads a value from the flushed files only, ignoring memtables. Returns null if there is none. */
     public byte @Nullable [] getPersisted(Family family, byte[] key) {
         try {
             return db.get(handle(family), persisted, key);
@@ -205,17 +207,22 @@ public final class KvDatabase {
         }
     }
 
-    /** Walks over a family; to be closed. */
+    /** Opens an iterator over a column family. The caller must close it. */
     public RocksIterator iterator(Family family, @Nullable ReadOptions at) {
         return db.newIterator(handle(family), at == null ? newest : at);
     }
 
-    /** Walks over what nobody will read again, and leaves the cache to what is; to be closed. */
+    /**
+     * Opens an iterator that does not fill the block cache, for data that is read only once. The caller must close it.
+     */
     public RocksIterator lastIterator(Family family) {
         return iterator(family, uncached);
     }
 
-    /** Tells if an iterator stands on a record; it may also have stopped for an error, which must not pass as the end. */
+    /**
+     * Returns whether an iterator is positioned on a record. Throws on a read error, so that it is not mistaken for the
+     * end of the data.
+     */
     public boolean isValid(RocksIterator iterator) {
         if (iterator.isValid()) {
             return true;
@@ -236,28 +243,27 @@ public final class KvDatabase {
         return unreadable;
     }
 
-    /** Some file was found not to be as it was written. */
+    /** Records that a corrupt database file was detected. */
     public void noteDamage() {
         isDamaged = true;
     }
 
-    /** Tells if something could not be read, or would be found not to be as it was written. */
+    /** Returns whether a corrupt database file has been detected. */
     public boolean isDamaged() {
         return isDamaged;
     }
 
-    /** Pins the present state; to be given back with {@link #releaseSnapshot}. */
+    /** Takes a RocksDB snapshot, which must be released with {@link #releaseSnapshot}. */
     public Snapshot snapshot() {
         return db.getSnapshot();
     }
 
-    /** Gives a pinned state up. */
     public void releaseSnapshot(Snapshot snapshot) {
         db.releaseSnapshot(snapshot);
     }
 
     /**
-     * Writes the memory tables of all families to files, as of one moment.
+     * Flushes the memtables of all column families atomically.
      *
      * @param wait whether to return only after all earlier writes are on disk
      */
@@ -286,7 +292,7 @@ public final class KvDatabase {
         }
     }
 
-    /** Makes a copy of the present state in a new directory, of links to this database's files where possible. */
+    /** Copies the current state to a new directory, using hard links where possible. */
     public void checkpoint(Path target) {
         flush(true); // The checkpoint's own flush can return too early, and the copy would lack the last writes.
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
@@ -296,7 +302,7 @@ public final class KvDatabase {
         }
     }
 
-    /** Sums up a number that RocksDB keeps for each family. */
+    /** Returns the sum of a numeric RocksDB property over all column families. */
     public long property(String name) {
         try {
             long sum = 0;
@@ -309,17 +315,18 @@ public final class KvDatabase {
         }
     }
 
-    /** Bytes of files and memory tables. */
+    /** Returns the total size of the database's files and memtables. */
     public long sizeBytes() {
         return property("rocksdb.total-sst-files-size") + property("rocksdb.size-all-mem-tables");
     }
 
     /**
-     * About the bytes that are neither overwritten nor deleted. Leaves out the filters of the memory tables, and the newest block of
-     * each memory table: it may be nearly empty, and whether RocksDB has allocated it depends on the thread that wrote.
+     * Estimates the size of the data that is neither overwritten nor deleted. Excludes each memtable's Bloom filter and
+     * its newest arena block, which may be nearly empty and whose allocation depends on the writing thread.
      */
     public long liveBytes() {
-        // Data that is flushed between the readings would be in neither, and a NOSPACE alarm could be cleared for it.
+        // Retry if a flush moves data between the two measurements. Missing that data could wrongly clear a NOSPACE
+        // alarm.
         long files = property("rocksdb.estimate-live-data-size");
         while (true) {
             long tables = memoryTableBytes();
@@ -346,12 +353,12 @@ public final class KvDatabase {
         }
     }
 
-    /** The number of the newest write. */
+    /** Returns the RocksDB sequence number of the latest write. */
     public long newestSequence() {
         return db.getLatestSequenceNumber();
     }
 
-    /** Whether a pinned state is older than a write, so that what this has deleted has to stay. */
+    /** Returns whether an open snapshot predates a sequence number, and so keeps the data deleted there on disk. */
     public boolean isRead(long sequence) {
         try {
             long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
@@ -361,12 +368,12 @@ public final class KvDatabase {
         }
     }
 
-    /** The actions that abort reads in progress, each with the number of the newest write that its read sees. */
+    /** Returns the callbacks that abort long-running reads, each with the sequence number of its read's snapshot. */
     public Map<Runnable, Long> abortableReads() {
         return abortableReads;
     }
 
-    /** Writes all files anew, without what was deleted; may take long. */
+    /** Runs a full RocksDB compaction, which drops deleted data from the files. This can take a long time. */
     public void rewrite() {
         try (CompactRangeOptions options = new CompactRangeOptions()
                 .setExclusiveManualCompaction(false)
@@ -380,17 +387,19 @@ public final class KvDatabase {
         }
     }
 
-    /** Ends {@link #rewrite} before it is done. The database has no further use, but for reading. */
+    /**
+     * Aborts RocksDB's compactions, including {@link #rewrite}. Do not write to the database until they are resumed.
+     */
     public void stopRewriting() {
         db.abortAllCompactions();
     }
 
-    /** Undoes {@link #stopRewriting}. */
+    /** Allows RocksDB's compactions again after {@link #stopRewriting}. */
     public void resumeRewriting() {
         db.resumeAllCompactions();
     }
 
-    /** Whether another database has taken this one's place. */
+    /** Returns whether a snapshot has replaced this database. */
     public boolean isObsolete() {
         return obsolete;
     }
@@ -400,12 +409,12 @@ public final class KvDatabase {
         references.incrementAndGet();
     }
 
-    /** Another database has taken this one's place: its files go when the last reference is given up. */
+    /** Marks this database as replaced. Its files are deleted when the last reference is released. */
     public void markObsolete() {
         obsolete = true;
     }
 
-    /** Gives up a reference; the last one closes the database, without a flush. */
+    /** Releases a reference. Releasing the last one closes the database without a flush. */
     public void release() {
         if (references.decrementAndGet() > 0) {
             return;

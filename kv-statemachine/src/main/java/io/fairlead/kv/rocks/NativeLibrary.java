@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB's machine code. Where it is not on the library path, RocksDB unpacks it into the temporary directory and deletes it when
- * the JVM exits: every process that is killed would leave 15 MB there. So it is deleted as soon as it is loaded.
+ * Loads RocksDB's native library. By default RocksDB extracts it to a temporary file that is deleted on exit, so every
+ * killed process would leak 15 MB. This class deletes the file right after loading it.
  */
 public final class NativeLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
@@ -19,7 +19,7 @@ public final class NativeLibrary {
 
     private NativeLibrary() {}
 
-    /** Loads it, unless that is done. */
+    /** Loads the native library if it is not loaded yet. */
     public static synchronized void load() {
         if (!isLoaded && System.getenv("ROCKSDB_SHAREDLIB_DIR") == null) {
             try {

@@ -14,13 +14,13 @@ import java.nio.file.Path;
  * @param appliedIndex the applied index that the files must have
  */
 public record SnapshotManifest(long lastIncludedIndex, long appliedIndex) {
-    /** The index of a snapshot that was taken through a state machine that does not pass it on. */
+    /** Stands for the snapshot's log index when the caller did not provide it. */
     public static final long UNKNOWN = -1;
 
     private static final String FILE = "SNAPSHOT";
     private static final String UNVERIFIED = "UNVERIFIED";
 
-    /** Adds the file to a checkpoint. Earlier releases ignore it. */
+    /** Writes this manifest into a checkpoint directory. Earlier releases ignore the file. */
     public void writeTo(Path checkpoint) throws IOException {
         Files.write(
                 checkpoint.resolve(FILE),
@@ -66,7 +66,10 @@ public record SnapshotManifest(long lastIncludedIndex, long appliedIndex) {
         return Files.exists(database.resolve(UNVERIFIED));
     }
 
-    /** Removes the mark, unless the comparison at {@code comparedIndex} was of an earlier database. Returns whether it did. */
+    /**
+     * Clears a database's unverified mark, unless the comparison at {@code comparedIndex} predates the database.
+     * Returns whether it was cleared.
+     */
     public static boolean markVerified(Path database, long comparedIndex) {
         Path mark = database.resolve(UNVERIFIED);
         try {

@@ -4,16 +4,16 @@ import java.util.Locale;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** RocksDB could not do what it must: this member's state cannot be trusted any more. */
+/** Thrown when a RocksDB operation fails or stored data is invalid. This member's store can no longer be trusted. */
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Says what could not be done. */
+    /** Wraps a failed RocksDB operation. */
     public StorageException(String message, RocksDBException cause) {
         super(message + ": " + cause.getMessage(), cause);
     }
 
-    /** Tells if what was written cannot be read back: the files are damaged, and stay so. */
+    /** Returns whether the failure indicates corrupt, missing or unreadable files, which a retry cannot fix. */
     public boolean isDamage() {
         if (!(getCause() instanceof RocksDBException cause)) {
             return true;
@@ -24,7 +24,7 @@ public final class StorageException extends RuntimeException {
                 || message.contains("input/output error");
     }
 
-    /** Says what is wrong with what was found. */
+    /** Reports invalid stored data. */
     public StorageException(String message) {
         super(message);
     }

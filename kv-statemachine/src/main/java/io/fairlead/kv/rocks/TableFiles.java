@@ -8,14 +8,14 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/** The files in which RocksDB keeps tables. They never change; each block of them has its checksum. */
+/** Verifies the block checksums of RocksDB's immutable table (SST) files. */
 public final class TableFiles {
     private TableFiles() {}
 
     /**
-     * Reads all tables of a database that is not open. Takes as long as reading its files does.
+     * Reads and verifies all table files of a database that is not open.
      *
-     * @throws StorageException if something is not as it was written
+     * @throws StorageException if a file is corrupt
      */
     public static void verify(Path directory) throws IOException {
         try (DirectoryStream<Path> tables = Files.newDirectoryStream(directory, "*.sst");

@@ -1,7 +1,7 @@
 /**
- * Column families, their encoding, and checkpoints as snapshots. Internal.
+ * Access to RocksDB: column families, write batches, and checkpoints that serve as snapshots. Internal.
  *
- * <p>Writing belongs to the applier; checkpoints and flushes to the background pool.
+ * <p>The applier thread writes commands. Flushes and snapshot transfers run in the background.
  */
 @NullMarked
 package io.fairlead.kv.rocks;

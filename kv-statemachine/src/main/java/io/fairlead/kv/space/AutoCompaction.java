@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the history that nobody wants to keep. The leader does; the others look at the clock as well, so that one of them
- * can go on.
+ * Compacts history according to a retention policy. Only the leader proposes compactions, but followers track the
+ * policy too, so that they can continue after a failover.
  *
- * <p><b>Threads:</b> a worker of its own.
+ * <p><b>Threads:</b> runs on its own worker thread.
  */
 public final class AutoCompaction implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
@@ -27,7 +27,7 @@ public final class AutoCompaction implements AutoCloseable {
     private final Retention retention;
     private final Worker worker;
 
-    /** Begins at once. */
+    /** Starts auto-compaction immediately. */
     public AutoCompaction(RaftGroup<KvResult> group, KvStore store, Workers workers, Clock clock, Retention retention) {
         this.group = group;
         this.store = store;

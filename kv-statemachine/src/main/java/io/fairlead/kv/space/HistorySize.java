@@ -25,7 +25,10 @@ final class HistorySize {
         bucketBytes = quotaBytes / BUCKETS_PER_QUOTA;
     }
 
-    /** Measures some more revisions. Returns whether all that existed before the call are measured now. */
+    /**
+     * Measures the next batch of revisions. Returns whether all revisions that existed before the call are now
+     * measured.
+     */
     boolean update() {
         long newest = store.currentRevision();
         measuredRevision = store.measureHistory(measuredRevision, this::add);
@@ -42,7 +45,7 @@ final class HistorySize {
         buckets.addLast(new Bucket(revision, bytes + (isOpen ? buckets.removeLast().bytes : 0)));
     }
 
-    /** The bytes of all history that is measured. */
+    /** Returns the size of the obsolete versions measured so far. */
     long bytes() {
         return buckets.stream().mapToLong(Bucket::bytes).sum();
     }

@@ -42,14 +42,14 @@ public final class Quota implements AutoCloseable {
     private static final long DISARM_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 4;
-    /** What a write takes in addition to its own bytes, as etcd estimates it. */
+    /** The storage overhead of one write, as etcd estimates it. */
     private static final int RECORD_BYTES = 256;
-    /** From this share of the quota on, the space of compacted versions is needed. */
+    /** Above this fraction of the quota, the disk space of compacted versions is reclaimed eagerly. */
     private static final double CROWDED = 0.9;
-    /** After this share of the quota was written, the size is measured without waiting for the next second. */
+    /** The store size is measured early whenever writes add up to the quota divided by this number. */
     private static final int CHECKS_PER_QUOTA = 32;
 
-    /** How waiting for space ends. */
+    /** The result of waiting for free space under the quota. */
     public enum Outcome {
         /** The write can be proposed. */
         ADMITTED,
@@ -76,15 +76,15 @@ public final class Quota implements AutoCloseable {
     private volatile long checkAtBytes;
     private Worker.@Nullable Timer nextCheck;
 
-    /** A quota that never compacts, as etcd's. */
+    /** Creates a quota that never compacts history, like etcd's. */
     public Quota(RaftGroup<KvResult> group, KvStore store, Workers workers, long bytes) {
         this(group, store, workers, bytes, false);
     }
 
     /**
-     * Starts at once.
+     * Creates the quota and starts enforcing it.
      *
-     * @param bytes how large the store may grow: 0 for {@link #DEFAULT_BYTES}, negative for no limit
+     * @param bytes the maximum store size: 0 for {@link #DEFAULT_BYTES}, negative for no limit
      * @param compactsHistory whether the oldest history is compacted when the store approaches the quota
      */
     public Quota(RaftGroup<KvResult> group, KvStore store, Workers workers, long bytes, boolean compactsHistory) {
@@ -104,7 +104,9 @@ public final class Quota implements AutoCloseable {
         return bytes;
     }
 
-    /** Whether a command can be proposed at once. If not, {@link #awaitSpace} decides. */
+    /**
+     * Counts a command toward the quota, and returns whether it can be proposed now. If not, call {@link #awaitSpace}.
+     */
     public boolean admits(KvCommand.Kind kind, MessageLite request) {
         if (!KvCommand.grows(kind, request)) {
             return true;
@@ -123,12 +125,14 @@ public final class Quota implements AutoCloseable {
         if (expected < limit) {
             return true;
         }
-        long now = store.dbSizeInUseBytes(); // Space may just have been freed.
+        long now = store.dbSizeInUseBytes(); // Measure again: space may just have been freed.
         used.set(now);
         return now + cost < limit;
     }
 
-    /** Whether an admitted write can still meet an alarm from before the start, which a compaction could clear. */
+    /**
+     * Returns whether the log replay at startup may still raise an old NOSPACE alarm, which a compaction could clear.
+     */
     public boolean isStarting() {
         return compaction != null && alarm.isReplaying();
     }
@@ -153,7 +157,7 @@ public final class Quota implements AutoCloseable {
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         worker.execute(() -> {
-            // All wait equally long, so the one that times out is the first.
+            // All waiters have the same timeout, so the one that times out is at the head of the queue.
             waiters.add(new Waiter(cost, outcome, worker.schedule(MAX_WAIT_NANOS, () -> release(Outcome.OVERLOADED))));
             requestCheck();
         });
@@ -167,7 +171,7 @@ public final class Quota implements AutoCloseable {
         first.outcome.complete(outcome);
     }
 
-    /** The result of a command for which there is no space. Completes when the alarm is raised. */
+    /** Raises the NOSPACE alarm, and then completes with the error for a command that does not fit. */
     public CompletionStage<KvResult> refuse(MessageLite request) {
         CompletableFuture<KvResult> refused = new CompletableFuture<>();
         worker.execute(() -> {
@@ -186,7 +190,10 @@ public final class Quota implements AutoCloseable {
         return QuotaCompaction.reclaim(group, store).thenRun(this::keepAlarm);
     }
 
-    /** The next step in etcd's runbook disarms the alarm, and scripts expect it in the response. */
+    /**
+     * Delays clearing the alarm after a defragmentation. In etcd's runbook, {@code alarm disarm} comes next, and
+     * scripts expect its response to list the alarm.
+     */
     private void keepAlarm() {
         if (compaction == null) {
             alarmKeepers.incrementAndGet();
@@ -227,7 +234,7 @@ public final class Quota implements AutoCloseable {
     }
 
     private void freeSpace(QuotaCompaction compaction, long now, long missingForAlarm) {
-        if (store.hasAlarm(AlarmType.CORRUPT)) { // The store rejects compactions, and gives writes the right error.
+        if (store.hasAlarm(AlarmType.CORRUPT)) { // Compaction is impossible; let writes fail with CORRUPT.
             while (!waiters.isEmpty()) {
                 release(Outcome.ADMITTED);
             }

@@ -21,12 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the NOSPACE alarm, and clears the alarms that any member's quota raised once the store has space. An operator's alarm stays.
+ * Raises the NOSPACE alarm, and clears the alarms that any member's quota raised once the store has space. An alarm
+ * that an operator raised is never cleared automatically.
  *
- * <p>The store records an alarm's origin from feature level 2 on. An earlier alarm counts as a quota's if this process raised it, if
- * the store was nearly full while it was raised, or if it names a member and dates from before this process started.
+ * <p>The store records an alarm's origin from feature level 2 on. An alarm without an origin is attributed to a quota
+ * if this process raised it, if the store was nearly full while it was active, or if it names a member and predates
+ * this process.
  *
- * <p><b>Threads:</b> {@link #isReplaying}, any; otherwise the quota's worker.
+ * <p><b>Threads:</b> the quota's worker thread; any thread may call {@link #isReplaying}.
  */
 final class QuotaAlarm {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaAlarm.class);
@@ -39,7 +41,7 @@ final class QuotaAlarm {
     private final KvStore store;
     private final long quotaBytes;
     private final long indexAtStart;
-    /** By member: the assumed origins of alarms that have none recorded. */
+    /** The inferred origins of the alarms that have no recorded origin, by member ID. */
     private final Map<Long, AlarmOrigin> assumed = new HashMap<>();
 
     private List<AlarmOrigin> automatic = List.of();
@@ -54,7 +56,7 @@ final class QuotaAlarm {
         read(0);
     }
 
-    /** Whether an alarm from before the start may still be in the part of the log that is not applied yet. */
+    /** Returns whether log entries from before startup, which may raise an alarm, are still being applied. */
     boolean isReplaying() {
         return isReplaying;
     }
@@ -115,7 +117,7 @@ final class QuotaAlarm {
         return member == group.memberId() || group.configuration().contains(member);
     }
 
-    /** Raises the alarm unless it is raised. Completes when that has succeeded or failed. */
+    /** Raises the NOSPACE alarm unless it is already active. The stage completes with the outcome of the proposal. */
     CompletionStage<KvResult> raise(long used, long neededBytes) {
         read(0);
         AlarmMember own = AlarmMember.newBuilder()

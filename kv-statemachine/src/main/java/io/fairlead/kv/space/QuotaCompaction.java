@@ -37,9 +37,9 @@ final class QuotaCompaction {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** What a write that does not fit can expect. */
+    /** The state of space reclamation, which determines whether a blocked write keeps waiting. */
     enum Progress {
-        /** Nothing needs to be done, or nothing can be done. */
+        /** No space needs to be freed, or none can be freed. */
         IDLE,
         /** More history has to be measured; call again at once. */
         MEASURING,
@@ -92,7 +92,7 @@ final class QuotaCompaction {
         }
         boolean isMeasured = history.update();
         long old = history.bytes();
-        // A write that waits cannot wait until gigabytes are measured.
+        // If a write is blocked, proceed as soon as enough history is measured: measuring gigabytes takes too long.
         if (!isMeasured && (missing <= 0 || old < missing + 10 * smallestStep)) {
             return Progress.MEASURING;
         }
@@ -125,7 +125,8 @@ final class QuotaCompaction {
                                 revision,
                                 used,
                                 quotaBytes);
-                    } else if (result.error() != KvError.COMPACTED) { // Otherwise another member was faster.
+                        // COMPACTED means that another member compacted first.
+                    } else if (result.error() != KvError.COMPACTED) {
                         return CompletableFuture.failedFuture(
                                 new IllegalStateException(result.error().name()));
                     }
@@ -137,11 +138,10 @@ final class QuotaCompaction {
         return reclaim(group, store);
     }
 
-    /** Completes with the compacted revision whose space has been returned. */
+    /** Frees the disk space of compacted versions, and completes with the compacted revision. */
     static CompletionStage<Long> reclaim(RaftGroup<KvResult> group, KvStore store) {
         long revision = store.compactedRevision();
-        // The store's newest view pins the deleted versions until another log entry is applied. This one changes
-        // nothing.
+        // The latest view pins the deleted versions until another log entry is applied, so propose a no-op alarm query.
         return store.compacted(revision)
                 .thenCompose(any -> group.propose(KvCommand.encode(
                         KvCommand.Kind.ALARM, KvCommand.Origin.NONE, AlarmRequest.getDefaultInstance())))
@@ -155,7 +155,7 @@ final class QuotaCompaction {
             if (failure == null) {
                 worker.execute(() -> {
                     reclaimedRevision = revision;
-                    reclaimedSize = Long.MAX_VALUE; // The next measurement replaces it.
+                    reclaimedSize = Long.MAX_VALUE; // The next measurement sets the real size.
                     finish();
                 });
             } else {

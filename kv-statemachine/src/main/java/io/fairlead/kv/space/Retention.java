@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** How much history is kept. <b>Threads:</b> one. */
+/** The policy for how much history auto-compaction keeps. Implementations are not thread-safe. */
 public interface Retention {
-    /** How long to wait until it is worth asking again. */
+    /** Returns how often to check whether history should be compacted. */
     Duration pause();
 
     /**
-     * Tells how much is not needed any more.
+     * Samples the current revision, and returns the revision to compact to.
      *
-     * @param nowNanos the present, on a clock that does not jump
-     * @param revision the newest there is
-     * @return everything that ended before this revision may go; 0 for nothing
+     * @param nowNanos the current time of a monotonic clock
+     * @param revision the latest revision
+     * @return the oldest revision to keep; 0 if no compaction is due
      */
     long unneeded(long nowNanos, long revision);
 
-    /** Nothing goes by itself. */
+    /** Keeps all history, which disables auto-compaction. */
     Retention OF_ALL = ofRevisions(Long.MAX_VALUE);
 
     /** Keeps the last {@code kept} revisions. */
@@ -36,15 +36,20 @@ public interface Retention {
         };
     }
 
-    /** Keeps what happened in the last {@code time}. A long one is looked at every hour. */
+    /**
+     * Keeps the history of the last {@code time}. Compacts once per that period, or hourly if it is longer than an
+     * hour.
+     */
     static Retention ofTime(Duration time) {
         return new OfTime(time);
     }
 
-    /** Remembers which revision was the newest when. */
+    /** Time-based retention, which periodically samples the latest revision. */
     final class OfTime implements Retention {
         private static final Duration HOUR = Duration.ofHours(1);
-        /** How exactly the time is kept. */
+        /**
+         * The number of revision samples per compaction interval, which determines the precision of the retention time.
+         */
         private static final int LOOKS = 10;
 
         private final long timeNanos;

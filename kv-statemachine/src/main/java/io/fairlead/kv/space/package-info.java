@@ -1,7 +1,7 @@
 /**
- * How much room the store takes, and how much history it keeps.
+ * Enforces the storage quota and compacts old history automatically. Internal.
  *
- * <p>Each class belongs to a worker of its own.
+ * <p>The quota and auto-compaction each run on their own worker thread.
  */
 @NullMarked
 package io.fairlead.kv.space;

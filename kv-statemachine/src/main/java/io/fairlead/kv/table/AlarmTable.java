@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The alarms that are raised: few, so all are in memory, and one record has them all.
+ * Stores the active alarms. There are few, so they are kept in memory and written as one record.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class AlarmTable {
     private static final byte[] KEY = "alarms".getBytes(StandardCharsets.US_ASCII);
@@ -29,7 +29,7 @@ public final class AlarmTable {
     private final BatchBuffer batch;
     private RaisedAlarms raised;
 
-    /** Goes on where the database ends; changes go to {@code batch}. */
+    /** Loads the alarms from the database. Changes are written to {@code batch}. */
     public AlarmTable(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
         byte[] record = db.get(Family.META, KEY);

@@ -17,8 +17,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads users and roles from disk, as of a view or as they are: a record each, {@code auth/user/NAME} and {@code
- * auth/role/NAME}, and one for the rest, {@code auth/state}.
+ * Reads users and roles from disk, either from a view or from the latest state. The records are {@code auth/user/NAME},
+ * {@code auth/role/NAME} and {@code auth/state}.
  *
  * <p><b>Threads:</b> any.
  */
@@ -45,7 +45,7 @@ public final class AuthReader {
         return (prefix + name).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Shows everything: roles, the state, if there was ever any, and users. */
+    /** Visits all roles, then the authentication state if one is stored, then all users. */
     public void read(Consumer<Role> roles, Consumer<AuthState> state, Consumer<User> users) {
         scan((key, record) -> {
             String name = new String(key, StandardCharsets.UTF_8);
@@ -64,7 +64,7 @@ public final class AuthReader {
         });
     }
 
-    /** Shows the records as they are. */
+    /** Visits the raw keys and values of all auth records. */
     void scan(BiConsumer<byte[], byte[]> records) {
         try (RocksIterator iterator = db.iterator(Family.META, at)) {
             for (iterator.seek(ALL.from()); db.isValid(iterator); iterator.next()) {

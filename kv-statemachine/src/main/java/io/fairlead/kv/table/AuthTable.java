@@ -9,22 +9,22 @@ import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
 
 /**
- * Users, roles, and whether anybody is asked who they are. All are in memory, since every request asks what its user may;
- * on disk each is a record of its own.
+ * Stores users, roles and the authentication status, one record each. They are also kept in memory, because every
+ * request needs a permission check.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class AuthTable {
     private final BatchBuffer batch;
     private final Accounts accounts = new Accounts();
 
-    /** Goes on where the database ends; changes go to {@code batch}. */
+    /** Loads users and roles from the database. Changes are written to {@code batch}. */
     public AuthTable(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
         new AuthReader(db, null).read(accounts::put, accounts::set, accounts::put);
     }
 
-    /** What there is now, for all threads. */
+    /** Returns the current users and roles, which any thread may read. */
     public Accounts accounts() {
         return accounts;
     }
@@ -35,7 +35,6 @@ public final class AuthTable {
         batch.put(Family.META, AuthReader.key(AuthReader.USER, user.getName().toStringUtf8()), user.toByteArray());
     }
 
-    /** Forgets a user. */
     public void removeUser(String name) {
         accounts.removeUser(name);
         delete(AuthReader.key(AuthReader.USER, name));
@@ -47,13 +46,12 @@ public final class AuthTable {
         batch.put(Family.META, AuthReader.key(AuthReader.ROLE, role.getName().toStringUtf8()), role.toByteArray());
     }
 
-    /** Forgets a role. */
     public void removeRole(String name) {
         accounts.removeRole(name);
         delete(AuthReader.key(AuthReader.ROLE, name));
     }
 
-    /** Makes everything that was changed before count. */
+    /** Stores the authentication state. A new auth revision makes earlier changes of users and roles take effect. */
     public void set(AuthState state) {
         accounts.set(state);
         batch.put(Family.META, AuthReader.key(AuthReader.STATE, ""), state.toByteArray());

@@ -9,9 +9,9 @@ import io.fairlead.kv.rocks.StorageException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What members have said of their stores when they were compared last: one small record.
+ * Stores the hashes that members reported in the latest corruption check, as one record.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class ComparisonTable {
     private static final byte[] KEY = "comparison".getBytes(StandardCharsets.US_ASCII);
@@ -19,7 +19,7 @@ public final class ComparisonTable {
     private final BatchBuffer batch;
     private StoreComparison newest;
 
-    /** Goes on where the database ends; changes go to {@code batch}. */
+    /** Loads the latest corruption check from the database. Changes are written to {@code batch}. */
     public ComparisonTable(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
         byte[] record = db.get(Family.META, KEY);
@@ -31,12 +31,10 @@ public final class ComparisonTable {
         }
     }
 
-    /** The newest comparison; immutable. */
     public StoreComparison newest() {
         return newest;
     }
 
-    /** Replaces it. */
     public void set(StoreComparison comparison) {
         newest = comparison;
         batch.put(Family.META, KEY, comparison.toByteArray());

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * Stores the cluster's {@link FeatureLevel}.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class FeatureLevelTable {
     private static final byte[] KEY = "feature-level".getBytes(StandardCharsets.US_ASCII);
@@ -19,7 +19,7 @@ public final class FeatureLevelTable {
     private final BatchBuffer batch;
     private Level current;
 
-    /** The level as a view shows it. */
+    /** The immutable feature level that a read view holds. */
     public record Level(int number) {
         byte[] toBytes() {
             return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();

@@ -12,7 +12,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads leases and their keys from disk, as of a view or as they are.
+ * Reads leases and their keys from disk, either from a view or from the latest state.
  *
  * <p><b>Threads:</b> any.
  */
@@ -34,14 +34,14 @@ public final class LeaseReader implements AttachedKeys {
     public @Nullable Lease find(long id) {
         byte[] value = new byte[LeaseRecords.TIMES_BYTES];
         int length = db.get(Family.LEASE, at, LeaseRecords.key(id), LeaseRecords.ID_BYTES, value);
-        if (length > value.length) { // It has an owner.
+        if (length > value.length) { // The record includes an owner name, so read it again in full.
             value = new byte[length];
             db.get(Family.LEASE, at, LeaseRecords.key(id), LeaseRecords.ID_BYTES, value);
         }
         return length < 0 ? null : LeaseRecords.lease(id, value);
     }
 
-    /** Shows leases in the order of their ids, from one on, until {@code visitor} has had enough. */
+    /** Visits leases in ID order, starting at {@code from}, until the visitor returns false. */
     public void scan(long from, Predicate<Lease> visitor) {
         try (RocksIterator leases = db.iterator(Family.LEASE, at)) {
             for (leases.seek(LeaseRecords.key(from)); db.isValid(leases); leases.next()) {
@@ -52,12 +52,12 @@ public final class LeaseReader implements AttachedKeys {
         }
     }
 
-    /** Shows the keys of a lease in their order, until {@code visitor} has had enough. */
+    /** Visits the keys of a lease in key order, until the visitor returns false. */
     public void scanKeys(long id, Predicate<byte[]> visitor) {
         scanKeys(id, new byte[0], visitor);
     }
 
-    /** Shows the keys of a lease from {@code from} on. */
+    /** Visits the keys of a lease that are at or after {@code from}. */
     void scanKeys(long id, byte[] from, Predicate<byte[]> visitor) {
         byte[] end = id == Long.MAX_VALUE ? null : LeaseRecords.key(id + 1);
         try (BoundedIterator ofLease = new BoundedIterator(db, Family.ATTACHED, at, end)) {

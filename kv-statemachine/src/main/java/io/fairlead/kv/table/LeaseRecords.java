@@ -6,13 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * How leases look in their column families. A lease's id stands with its sign inverted and big-endian, so that records
- * are in the order of ids.
+ * Encodes lease records. A lease ID is stored big-endian with its sign bit flipped, so that records sort in ID order.
  */
 final class LeaseRecords {
     static final int ID_BYTES = 8;
 
-    /** granted (8), checkpoint (8), both in seconds; behind them the name of the owner. */
+    /**
+     * A lease record starts with the granted and the checkpointed TTL in seconds, 8 bytes each. The owner's name
+     * follows.
+     */
     static final int TIMES_BYTES = 16;
 
     private LeaseRecords() {}

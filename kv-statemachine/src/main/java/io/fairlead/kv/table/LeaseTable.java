@@ -19,10 +19,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases and the keys that are attached to them. Both stand on disk; in memory is only what has changed since the
- * last commit, so a million leases cost a member no heap.
+ * Stores leases and their attached keys on disk. Only uncommitted changes are in memory, so heap use does not grow with
+ * the number of leases.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class LeaseTable implements Attachments {
     private static final byte[] NOTHING = {};
@@ -34,12 +34,12 @@ public final class LeaseTable implements Attachments {
     private final Set<Long> withChangedKeys = new HashSet<>();
     private final Map<String, Long> owned = new HashMap<>();
     private List<LeaseChange> made = new ArrayList<>();
-    /** The lease whose first keys were asked for last and not all, and where the next ones begin. */
+    /** The lease whose keys are being deleted in parts. The next scan of its keys starts at {@code resumeKey}. */
     private long partLease;
 
     private byte[] partEnd = NOTHING;
 
-    /** Goes on where the database ends; changes go to {@code batch}, and are counted in {@code limits}. */
+    /** Opens the table. Changes are written to {@code batch}, and leases are counted in {@code limits}. */
     public LeaseTable(KvDatabase db, BatchBuffer batch, LimitTable limits) {
         this.limits = limits;
         committed = new LeaseReader(db, null);
@@ -52,7 +52,7 @@ public final class LeaseTable implements Attachments {
         return change != null ? change.orElse(null) : committed.find(id);
     }
 
-    /** Makes a lease, which is not there. */
+    /** Creates a lease, whose ID must not be in use. */
     public void grant(long id, long seconds, String owner) {
         made.add(new LeaseChange(id, seconds));
         put(new Lease(id, seconds, 0, owner));
@@ -70,7 +70,10 @@ public final class LeaseTable implements Attachments {
         return count[0];
     }
 
-    /** How many leases a user has: counted when somebody first asks, and kept up to date from then on. */
+    /**
+     * Returns the number of leases that a user owns. The first call scans all leases, and the count is then maintained
+     * in memory.
+     */
     public long ownedBy(String user) {
         return owned.computeIfAbsent(user, any -> {
             long[] count = {0};
@@ -85,13 +88,13 @@ public final class LeaseTable implements Attachments {
         });
     }
 
-    /** Sets what is known of a lease. */
+    /** Writes a lease record, replacing any previous one. */
     public void put(Lease lease) {
         changed.put(lease.id(), Optional.of(lease));
         batch.put(Family.LEASE, LeaseRecords.key(lease.id()), LeaseRecords.value(lease));
     }
 
-    /** Forgets a lease, which has no keys any more. */
+    /** Removes a lease, whose keys must already be deleted. */
     public void remove(long id) {
         Lease ended = owned.isEmpty() ? null : find(id);
         if (ended != null) {
@@ -124,15 +127,16 @@ public final class LeaseTable implements Attachments {
         withChangedKeys.clear();
     }
 
-    /** Tells if a lease has got or lost keys since the last commit, which {@link #keys} does not know of. */
+    /**
+     * Returns whether a lease has gained or lost keys since the last commit. {@link #keys} does not see such changes.
+     */
     public boolean hasUncommittedKeys(long id) {
         return withChangedKeys.contains(id);
     }
 
     /**
-     * The first committed keys of a lease: no more than {@code maxKeys}, and none behind {@code maxBytes} of them. Whoever
-     * deletes what it is given, and asks again, costs no more for all that was deleted before: RocksDB would walk over it
-     * each time.
+     * Returns the first committed keys of a lease, stopping at {@code maxKeys} or once they total {@code maxBytes}. The
+     * scan resumes after {@link #deletedUpTo}, so that RocksDB does not skip the same tombstones on every call.
      */
     public Keys keys(long id, int maxKeys, int maxBytes) {
         byte[] from = id == partLease ? partEnd : NOTHING;
@@ -143,7 +147,10 @@ public final class LeaseTable implements Attachments {
         return found;
     }
 
-    /** All keys of leases as they are when somebody asks; {@code commit} commits what has changed. */
+    /**
+     * Returns an up-to-date lookup of the keys of leases. It runs {@code commit} first if those keys have uncommitted
+     * changes.
+     */
     public AttachedKeys attachedKeys(Runnable commit) {
         return new AttachedKeys() {
             @Override
@@ -164,10 +171,13 @@ public final class LeaseTable implements Attachments {
         };
     }
 
-    /** The first keys of a lease were deleted, up to this one: the next ones come behind. */
+    /**
+     * Records that the keys of a lease are deleted up to and including {@code last}, so that the next scan starts after
+     * it.
+     */
     public void deletedUpTo(long id, byte[] last) {
         partLease = id;
-        partEnd = Arrays.copyOf(last, last.length + 1); // The deletion may not be in the database yet.
+        partEnd = Arrays.copyOf(last, last.length + 1); // Exclude that key: its deletion may not be written yet.
     }
 
     private Keys keys(long id, byte[] from, int maxKeys, int maxBytes) {
@@ -186,20 +196,20 @@ public final class LeaseTable implements Attachments {
     }
 
     /**
-     * Keys of a lease.
+     * One page of the keys of a lease.
      *
-     * @param keys in their order
-     * @param isAll whether the lease has no others
+     * @param keys the keys in order
+     * @param isAll whether the lease has no further keys
      */
     public record Keys(List<byte[]> keys, boolean isAll) {}
 
-    /** Everything so far is committed. */
+    /** Clears the pending changes after their batch was written to the database. */
     public void committed() {
         changed.clear();
         withChangedKeys.clear();
     }
 
-    /** Which leases were granted and ended since this was asked before, in their order. */
+    /** Returns and clears the lease grants and removals since the last call, in order. */
     public List<LeaseChange> takeChanges() {
         if (made.isEmpty()) {
             return List.of();

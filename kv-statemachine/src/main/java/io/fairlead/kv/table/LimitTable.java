@@ -26,26 +26,29 @@ import org.jspecify.annotations.Nullable;
  * Checks writes against the default and the stored limits. The usage of a default limit is always known. That of
  * another prefix is counted when a command first needs it, and kept up to date in memory from then on.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class LimitTable implements KeyAccount {
     private final Limits limits = new Limits();
     private final FeatureLevelTable featureLevel;
     private final UsageTable defaultUsage;
     private final Map<Limit, Usage> storedUsage = new HashMap<>();
-    /** What the puts that were checked since {@link #begin} would add. */
+    /** The usage that the puts checked since {@link #begin} would add to each limit. */
     private final Map<Limit, Usage> growth = new HashMap<>();
 
     private Exemption exemption = Exemption.NONE;
     private KvResult refusal = KvResult.failed(KvError.LIMIT_EXCEEDED);
 
-    /** How far the default limits yield to a write. */
+    /** The extent to which a write is exempt from the default limits. */
     public enum Exemption {
-        /** They apply. */
+        /** All default limits apply. */
         NONE,
-        /** The server records the status of an item: only its size is checked, with {@link Limits#STATUS_BYTES} to spare. */
+        /**
+         * For status updates by the server: only the item size is checked, with an extra allowance of
+         * {@link Limits#STATUS_BYTES}.
+         */
         STATUS,
-        /** The write removes an item or does not enlarge its contents: they do not apply. */
+        /** For writes that remove an item or do not enlarge it: no default limit applies. */
         ALL
     }
 
@@ -66,12 +69,14 @@ public final class LimitTable implements KeyAccount {
                 : count(keys, limit.builtIn(), true));
     }
 
-    /** Adds what has changed to the batch that is about to be committed. */
+    /** Adds the changed usage counts to the batch that is about to be committed. */
     public void write() {
         defaultUsage.write(featureLevel.current().number());
     }
 
-    /** A malformed value was written before there were limits, and is ignored. */
+    /**
+     * Parses and activates a stored limit. A malformed value can only predate the support for limits, and is ignored.
+     */
     private void set(byte[] key, byte[] value) {
         try {
             storedUsage.remove(limits.put(key, Limits.parse(key, value)));
@@ -80,12 +85,15 @@ public final class LimitTable implements KeyAccount {
         }
     }
 
-    /** The current limits, for all threads. */
+    /** Returns the current limits, which any thread may read. */
     public Limits limits() {
         return limits;
     }
 
-    /** Whether the default limits apply. Members of an earlier release would accept what they refuse. */
+    /**
+     * Returns whether the feature level enables the default limits. Below it, members of an earlier release would
+     * accept writes that others reject.
+     */
     public boolean hasDefaults() {
         return featureLevel.supports(Feature.DEFAULT_LIMITS);
     }
@@ -97,8 +105,8 @@ public final class LimitTable implements KeyAccount {
     }
 
     /**
-     * Why a key may not be set, if so; {@link #refused} has the details. What a transaction deletes makes no room for
-     * what it sets.
+     * Returns the error if a put exceeds a limit; {@link #refused} adds the details. Deletions in the same transaction
+     * do not free capacity for its puts.
      *
      * @param keys the state before the command
      */
@@ -114,7 +122,7 @@ public final class LimitTable implements KeyAccount {
         return Optional.of(found.error());
     }
 
-    /** The result of a command that was refused with {@code error}. */
+    /** Returns the result for a rejected command, with the details of the exceeded limit if that was the cause. */
     public KvResult refused(KvError error) {
         return error == refusal.error() ? refusal : KvResult.failed(error);
     }
@@ -175,7 +183,10 @@ public final class LimitTable implements KeyAccount {
                 : null;
     }
 
-    /** {@code before} and {@code size} include the key; {@code before} is 0 if it does not exist. */
+    /**
+     * Adds a put to the pending usage, and returns the total that it exceeds, or null. The old size {@code before} and
+     * the new {@code size} include the key; {@code before} is 0 for a new key.
+     */
     private @Nullable Kind exceededTotal(Limit limit, Usage usage, long before, long size) {
         Usage added = growth.getOrDefault(limit, Usage.NONE).plus(before == 0 ? 1 : 0, size - before);
         growth.put(limit, added);
@@ -195,7 +206,10 @@ public final class LimitTable implements KeyAccount {
         }
     }
 
-    /** The bytes of a default limit are counted even if they are not limited, because an override may limit them. */
+    /**
+     * Computes the usage of a limit by scanning its keys. For a default limit, bytes are always counted, because an
+     * override may limit them later.
+     */
     private static Usage count(KeySpace keys, Limit limit, boolean isDefault) {
         long[] sums = new long[2];
         keys.scan(limit.range(), 0, isDefault || limit.isOf(Kind.BYTES), version -> {

@@ -14,10 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What members say about themselves: their names, and where clients reach them. They are few, so all are in memory, and one
- * record has them all. Who is a member at all is for the group to say.
+ * Stores the names and client URLs that members publish, in memory and as one record. Membership itself is defined by
+ * the Raft configuration.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class MemberTable {
     private static final byte[] KEY = "members".getBytes(StandardCharsets.US_ASCII);
@@ -26,7 +26,7 @@ public final class MemberTable {
     private final List<PublishMemberRequest> published = new ArrayList<>();
     private NamedMembers named;
 
-    /** Goes on where the database ends; changes go to {@code batch}. */
+    /** Loads the published member attributes from the database. Changes are written to {@code batch}. */
     public MemberTable(KvDatabase db, BatchBuffer batch) {
         this.batch = batch;
         byte[] record = db.get(Family.META, KEY);
@@ -40,12 +40,12 @@ public final class MemberTable {
         }
     }
 
-    /** What is known now; immutable. */
+    /** Returns an immutable list of the attributes that members have published. */
     public NamedMembers named() {
         return named;
     }
 
-    /** Takes what a member says of itself; without a name it is forgotten. */
+    /** Stores a member's attributes. An empty name deletes the member's record. */
     public void publish(PublishMemberRequest request) {
         Member said = request.getMember();
         List<Member> members = new ArrayList<>(named.members());
@@ -62,7 +62,7 @@ public final class MemberTable {
                 MemberListResponse.newBuilder().addAllMembers(members).build().toByteArray());
     }
 
-    /** What was said since this was asked before. */
+    /** Returns and clears the publish requests that were applied since the last call. */
     public List<PublishMemberRequest> takePublished() {
         if (published.isEmpty()) {
             return List.of();

@@ -4,8 +4,8 @@ import io.fairlead.kv.proto.Member;
 import java.util.List;
 
 /**
- * What members have said about themselves up to one moment.
+ * An immutable list of the attributes that members have published.
  *
- * @param members with id, name and client URLs, by id
+ * @param members each member's ID, name and client URLs, ordered by ID
  */
 public record NamedMembers(List<Member> members) {}

@@ -6,13 +6,13 @@ import io.fairlead.kv.proto.AlarmType;
 import java.util.List;
 
 /**
- * The alarms that are raised at one moment.
+ * An immutable list of the active alarms.
  *
- * @param alarms by type and member
- * @param origins by member: who raised the NOSPACE alarms; none for those raised below feature level 2
+ * @param alarms ordered by type and member
+ * @param origins the causes of the NOSPACE alarms, ordered by member; none for alarms raised below feature level 2
  */
 public record RaisedAlarms(List<AlarmMember> alarms, List<AlarmOrigin> origins) {
-    /** Tells if any member has raised an alarm. */
+    /** Returns whether an alarm of this type is active for any member. */
     public boolean has(AlarmType type) {
         for (AlarmMember alarm : alarms) {
             if (alarm.getAlarm() == type) {

@@ -6,17 +6,17 @@ import io.fairlead.kv.rocks.Family;
 import java.util.zip.Checksum;
 import org.rocksdb.RocksIterator;
 
-/** Checksums over what the tables hold, equal on all members that have applied the same entries. */
+/** Hashes the unversioned tables. The hash is equal on all members that have applied the same entries. */
 public final class TableHash {
     private TableHash() {}
 
-    /** Adds all tables as of a view, which the caller holds. */
+    /** Adds the unversioned tables of a view to {@code hash}. The caller must hold a reference to the view. */
     public static void update(Checksum hash, View view) {
         view.table(RaisedAlarms.class).alarms().forEach(alarm -> hash.update(alarm.toByteArray()));
         view.table(RaisedAlarms.class).origins().forEach(origin -> hash.update(origin.toByteArray()));
         view.table(NamedMembers.class).members().forEach(member -> hash.update(member.toByteArray()));
         FeatureLevelTable.Level level = view.table(FeatureLevelTable.Level.class);
-        if (level.number() > FeatureLevel.INITIAL) { // Members of the initial level do not hash it.
+        if (level.number() > FeatureLevel.INITIAL) { // Level 1 releases do not hash the feature level.
             hash.update(level.toBytes());
         }
         new AuthReader(view).scan((key, record) -> {

@@ -18,7 +18,7 @@ import java.util.function.Function;
  * stored with the data that it describes. Below that level an earlier release may still change the data, so it is
  * counted when the store opens.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 final class UsageTable {
     private final KvDatabase db;
@@ -54,7 +54,10 @@ final class UsageTable {
         }
     }
 
-    /** Adds the changes to the batch that ends a command, never to a partial batch that a crash would take back. */
+    /**
+     * Writes the changed usage counts. Call it only for a batch that completes a command, because the rollback of a
+     * partial write does not restore them.
+     */
     void write(int featureLevel) {
         if (Feature.DEFAULT_LIMITS.isAvailableAt(featureLevel) && !unwritten.isEmpty()) {
             for (DefaultLimit limit : unwritten) {

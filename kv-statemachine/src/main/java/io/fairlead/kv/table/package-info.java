@@ -1,8 +1,8 @@
 /**
- * What the store holds beside its keys, a table for each: read where it is needed, written in the batch of the command.
+ * The store's unversioned data, such as leases, alarms and users. It is written in the same batch as the keys.
  * Internal.
  *
- * <p>Tables belong to the applier; what reads a view belongs to whoever holds the view.
+ * <p>Only the applier thread uses the tables. Any thread that holds a view may use the readers.
  */
 @NullMarked
 package io.fairlead.kv.table;

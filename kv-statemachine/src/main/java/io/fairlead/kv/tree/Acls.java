@@ -14,36 +14,36 @@ import java.util.regex.Pattern;
  * {@code x509}. The scheme {@code user} names a user of the store.
  */
 public final class Acls {
-    /** To read data and children. */
+    /** The permission to read a node's data and list its children. */
     public static final int READ = 1;
 
     static final int WRITE = 2;
     static final int CREATE = 4;
     static final int DELETE = 8;
 
-    /** To change the list. */
+    /** The permission to change a node's ACL. */
     public static final int ADMIN = 16;
 
-    /** Everybody may do everything. */
+    /** The ACL that grants all permissions to every client. */
     public static final List<ZnodeAcl> OPEN =
             List.of(identity("world", "anyone").toBuilder().setPermissions(31).build());
 
-    /** Whom no list keeps out. */
+    /** The superuser identity, which bypasses all ACLs. */
     public static final ZnodeAcl ROOT = identity("user", "root");
 
     private static final int MAX_ENTRIES = 100;
 
-    /** A name, or a Kerberos principal. */
+    /** Matches a valid SASL identity: a plain name or a Kerberos principal. */
     private static final Pattern SASL_ID = Pattern.compile("[^@]*|[^/@]*(/[^/@]*)?@[^/@]*");
 
     private Acls() {}
 
-    /** Somebody. */
+    /** Creates a client identity, which is an ACL entry without permissions. */
     public static ZnodeAcl identity(String scheme, String id) {
         return ZnodeAcl.newBuilder().setScheme(scheme).setId(id).build();
     }
 
-    /** Whether somebody has one of some permissions on a node. */
+    /** Returns whether a node's ACL grants at least one of the permissions to any of the identities. */
     public static boolean allows(Znode node, int permissions, List<ZnodeAcl> identities) {
         return node.getAclCount() == 0
                 || identities.contains(ROOT)
@@ -65,7 +65,7 @@ public final class Acls {
         return range != null && client != null && range.contains(client);
     }
 
-    /** Whether an entry or identity is unknown without {@link Feature#ZOOKEEPER_SECURITY}. */
+    /** Returns whether an ACL entry or identity requires {@link Feature#ZOOKEEPER_SECURITY}. */
     static boolean needsLevel2(ZnodeAcl entry) {
         return switch (entry.getScheme()) {
             case "sasl", "x509" -> true;
@@ -74,7 +74,10 @@ public final class Acls {
         };
     }
 
-    /** A list as it is stored: {@code auth} stands for all that its writer has proved to be. */
+    /**
+     * Validates an ACL and returns its stored form. An {@code auth} entry expands to the writer's authenticated
+     * identities.
+     */
     static List<ZnodeAcl> resolved(List<ZnodeAcl> given, List<ZnodeAcl> identities) {
         if (given.equals(OPEN)) {
             return List.of();

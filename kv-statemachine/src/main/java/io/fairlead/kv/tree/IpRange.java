@@ -17,7 +17,7 @@ record IpRange(BigInteger address, int bits, int prefixBits) {
     private static final String GROUPS = "(\\p{XDigit}{1,4}(?::\\p{XDigit}{1,4}){0,7})?";
     private static final Pattern V6 = Pattern.compile(GROUPS + "(?:(::)" + GROUPS + ")?(?:/(\\d{1,3}))?");
 
-    /** Returns null if the text is not valid. */
+    /** Parses an IP address with an optional prefix length. Returns null if the text is invalid. */
     static @Nullable IpRange parse(String text) {
         return isV6(text) ? parseV6(V6.matcher(text)) : parseV4(V4.matcher(text));
     }

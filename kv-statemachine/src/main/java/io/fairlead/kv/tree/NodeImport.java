@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeImport {
     private final TreeEdit edit;
 
-    /** A parent may be large, so it is read once for all its children. */
+    /** Caches parent nodes, which may be large, so that each is read once for all its children. */
     private final Map<String, Znode> parents = new HashMap<>();
 
     /** How an imported node relates to the node that has its path. */
@@ -67,7 +67,10 @@ public final class NodeImport {
                 .build();
     }
 
-    /** Compares a node in its stored form with an existing one. A root that was never written gives way to the other. */
+    /**
+     * Compares an imported node, in stored form, with the existing one. A root node that was never written, on either
+     * side, causes no conflict.
+     */
     public static Outcome compare(String path, Znode node, @Nullable Znode existing) {
         if (existing == null) {
             return Outcome.NEW;
@@ -113,7 +116,10 @@ public final class NodeImport {
         mergeCounter(path, isWritten || existing == null ? node : existing, op.getChildren());
     }
 
-    /** ZooKeeper has already counted this creation, in the counter that was imported with the parent. */
+    /**
+     * Adds an imported child to its parent's child count. The sequence counter is unchanged, because its imported value
+     * already includes this child.
+     */
     private void addToParent(String path, long zxid) {
         Znode parent = parents.computeIfAbsent(path, edit::existing);
         Reason.NO_CHILDREN_FOR_EPHEMERALS.unless(parent.getOwner() == 0);

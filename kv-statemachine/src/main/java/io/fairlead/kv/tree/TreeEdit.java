@@ -22,11 +22,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One revision of the tree in the making. Operations see those before them, and nothing reaches the store until all have passed.
- * They are checked in ZooKeeper's order, so that one with two faults gets the same error.
+ * Collects the ZooKeeper operations of one revision. Each operation sees the earlier ones, and nothing is stored unless
+ * all succeed. Checks run in ZooKeeper's order, so that an operation with several problems gets the same error as
+ * there.
  */
 public final class TreeEdit {
-    /** A short operation can read or write a long node, so what one revision may cost is bounded. */
+    /** Limits the bytes read for one revision, because a small operation can access a large node. */
     private static final long MAX_READ_BYTES = 256 << 20;
 
     private static final long MAX_WRITTEN_BYTES = 16 << 20;
@@ -47,7 +48,7 @@ public final class TreeEdit {
     private long writtenBytes;
     private boolean grows;
 
-    /** The keys as they were before. */
+    /** Reads the state of the store from before this edit. */
     public interface Stored {
         /** A copy of a value; null if the key has none. */
         byte @Nullable [] get(String key);
@@ -63,12 +64,15 @@ public final class TreeEdit {
         }
     }
 
-    /** Begins revision {@code zxid}, for whoever has sent {@code request}; results are empty unless it {@code hasResults}. */
+    /**
+     * Starts the edit for revision {@code zxid}, with the session and identities of {@code request}. Operations return
+     * empty results unless {@code hasResults}.
+     */
     public TreeEdit(Stored stored, long zxid, TreeRequest request, boolean hasResults) {
         this(stored, zxid, request, "", hasResults);
     }
 
-    /** As above, and stores the user {@code writer} with the data that it writes. */
+    /** Starts an edit that records the user {@code writer} in each node whose data it writes. */
     public TreeEdit(Stored stored, long zxid, TreeRequest request, String writer, boolean hasResults) {
         this.writer = writer;
         this.hasResults = hasResults;
@@ -77,25 +81,30 @@ public final class TreeEdit {
         this.request = request;
     }
 
-    /** The keys that are different now, in the order in which they became so; empty for one that is gone. */
+    /**
+     * Returns the changed keys with their new values, in the order of their first change. An empty value means a
+     * deletion.
+     */
     public Map<String, Optional<MessageLite>> changes() {
         return changes;
     }
 
-    /** Whether it adds a node, or enlarges the data or the ACL of one. Longer version numbers do not count. */
+    /**
+     * Returns whether this edit adds a node, or enlarges the data or ACL of one. Longer version numbers do not count.
+     */
     public boolean grows() {
         return grows;
     }
 
-    /** How much it has read and written. */
+    /** Returns the number of node bytes that this edit has read and written. */
     public long bytes() {
         return readBytes + writtenBytes;
     }
 
     /**
-     * Does an operation.
+     * Applies one ZooKeeper operation to this edit.
      *
-     * @throws TreeException if it is refused; nothing of this edit may be used then
+     * @throws TreeException if the operation is rejected; the whole edit must then be discarded
      */
     public TreeOpResult apply(TreeOp op) {
         Reason.QUOTA_EXCEEDED.unless(readBytes < MAX_READ_BYTES && writtenBytes < MAX_WRITTEN_BYTES);
@@ -130,7 +139,7 @@ public final class TreeEdit {
         String path = op.getSequential() ? op.getPath() + tenDigits(siblings.getCreated()) : op.getPath();
         Reason.NODE_EXISTS.unless(node(path) == null);
         Reason.NO_CHILDREN_FOR_EPHEMERALS.unless(parent.getOwner() == 0);
-        Reason.UNIMPLEMENTED.unless(!TreePaths.isQuota(path) || hasOldRules()); // It would not be enforced.
+        Reason.UNIMPLEMENTED.unless(!TreePaths.isQuota(path) || hasOldRules()); // ZooKeeper quotas are not enforced.
         Znode node = op.getNode().toBuilder()
                 .clearAcl()
                 .addAllAcl(acl)
@@ -151,7 +160,7 @@ public final class TreeEdit {
         return acl;
     }
 
-    /** Whether members of the previous release may apply the same command. */
+    /** Returns whether the ACL rules of feature level 1 apply, because some members may still run that release. */
     private boolean hasOldRules() {
         return !Feature.ZOOKEEPER_SECURITY.isAvailableAt(stored.featureLevel());
     }
@@ -175,7 +184,7 @@ public final class TreeEdit {
         return TreeOpResult.getDefaultInstance();
     }
 
-    /** A node is gone: its parent has one child less. */
+    /** Decrements the child count of a deleted node's parent. */
     public void uncount(String path) {
         String above = TreePaths.parent(path);
         ZnodeChildren siblings = children(above, TreePaths.UNWRITTEN);
@@ -215,9 +224,9 @@ public final class TreeEdit {
     }
 
     /**
-     * Clients may know versions of a node that a restore has lost, so its first change after the restore continues elsewhere. A
-     * version has 31 bits, too few for a revision: it is taken from the millisecond of the restore, which also differs between two
-     * restores of one backup.
+     * Makes a node's version jump on its first change after a restore, because clients may have seen versions that were
+     * lost. A revision does not fit into the 31-bit version, so the new value is derived from the time of the restore,
+     * which also differs between two restores of one backup.
      */
     private Znode.Builder skipLostVersions(Znode old) {
         long restored = stored.restoredRevision();
@@ -246,7 +255,7 @@ public final class TreeEdit {
                 .build();
     }
 
-    /** Stores a node as it is. */
+    /** Adds a node to this edit without any checks. */
     void put(String path, Znode node) {
         changes.put(TreePaths.NODES + path, Optional.of(node));
         writtenBytes += node.getSerializedSize();
@@ -303,12 +312,13 @@ public final class TreeEdit {
             return changes.get(key).orElse(null);
         }
         byte[] value = stored.get(key);
-        // Counts of children are read for results, too, which only one member makes: all must come to the same sum.
+        // Count only node bytes. Child counts are also read for results, which only one member builds, and the total
+        // must be equal on all members.
         readBytes += value == null || !key.startsWith(TreePaths.NODES) ? 0 : value.length;
         try {
             return value == null ? null : InPlace.parse(parser, UnsafeByteOperations.unsafeWrap(value));
         } catch (InvalidProtocolBufferException e) {
-            return null; // Somebody has put something else there.
+            return null; // A value that is not a valid record counts as missing.
         }
     }
 }

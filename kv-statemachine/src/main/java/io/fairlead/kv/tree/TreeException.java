@@ -2,7 +2,7 @@ package io.fairlead.kv.tree;
 
 import java.util.Arrays;
 
-/** What ZooKeeper would refuse. */
+/** Thrown when a ZooKeeper operation is rejected. It carries ZooKeeper's error code. */
 public final class TreeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -34,12 +34,12 @@ public final class TreeException extends RuntimeException {
             this.code = code;
         }
 
-        /** Its number on the wire. */
+        /** Returns the error code in ZooKeeper's wire protocol. */
         public int code() {
             return code;
         }
 
-        /** The one of a number. */
+        /** Returns the reason that has this ZooKeeper error code. */
         public static Reason of(int code) {
             return Arrays.stream(values())
                     .filter(reason -> reason.code == code)
@@ -47,7 +47,7 @@ public final class TreeException extends RuntimeException {
                     .orElseThrow();
         }
 
-        /** Throws it unless something holds. */
+        /** Throws a {@link TreeException} with this reason if the condition is false. */
         public void unless(boolean holds) {
             if (!holds) {
                 throw new TreeException(this);
@@ -55,13 +55,12 @@ public final class TreeException extends RuntimeException {
         }
     }
 
-    /** One without a stack trace: it is an answer. */
+    /** Creates an exception without a stack trace, because a rejection is a normal response. */
     public TreeException(Reason reason) {
         super(reason.name(), null, false, false);
         this.reason = reason;
     }
 
-    /** Why. */
     public Reason reason() {
         return reason;
     }

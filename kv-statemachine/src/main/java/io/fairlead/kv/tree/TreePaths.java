@@ -10,27 +10,27 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Paths of nodes, and the keys that they have in the store. */
+/** Converts between the paths of ZooKeeper nodes and their keys in the store. */
 public final class TreePaths {
-    /** What all keys of the tree begin with. */
+    /** The prefix of all keys that store ZooKeeper data. */
     public static final String ROOT = "@sys/zookeeper/";
 
-    /** With a path behind it, the key of a node. */
+    /** The key prefix of nodes. The node's path follows it. */
     public static final String NODES = ROOT + "tree";
 
-    /** With a path behind it, where the children of a node are counted. */
+    /** The key prefix of child counts. The parent's path follows it. */
     public static final String CHILDREN = ROOT + "children";
 
-    /** With a number behind it, the key of a session. */
+    /** The key prefix of sessions. The session ID follows it, in hexadecimal. */
     public static final String SESSIONS = ROOT + "sessions/";
 
-    /** With the number of a session after it, the key that lists the session's owners. */
+    /** The key prefix of the lists of session owners. The session ID follows it. */
     public static final String OWNERS = ROOT + "owners/";
 
     /** The node in which ZooKeeper publishes its membership. */
     public static final String CONFIG = "/zookeeper/config";
 
-    /** The nodes that are there without a key, and how many children they begin with. */
+    /** The built-in nodes, which exist without a stored key, with their initial child counts. */
     public static final Map<String, Integer> BUILT_IN =
             Map.of("/", 1, "/zookeeper", 2, CONFIG, 0, "/zookeeper/quota", 0);
 
@@ -47,7 +47,7 @@ public final class TreePaths {
 
     private TreePaths() {}
 
-    /** A {@link #BUILT_IN} node as it is until it is written; null for any other path. */
+    /** Returns the initial contents of a {@link #BUILT_IN} node, or null for any other path. */
     public static @Nullable Znode builtIn(String path) {
         return path.equals(CONFIG) ? UNWRITTEN_CONFIG : BUILT_IN.containsKey(path) ? UNWRITTEN : null;
     }
@@ -57,7 +57,7 @@ public final class TreePaths {
         return path.startsWith("/zookeeper/quota/") && path.endsWith("/zookeeper_limits");
     }
 
-    /** The key of a node. */
+    /** Returns the store key of the node at {@code path}. */
     public static byte[] key(String path) {
         return (NODES + path).getBytes(UTF_8);
     }
@@ -67,7 +67,7 @@ public final class TreePaths {
         return KeyRange.ofPrefix(key(child(path, "")));
     }
 
-    /** The path of a key; null if it is no node's. */
+    /** Returns the path of the node that a key stores, or null if the key does not store a node. */
     public static @Nullable String pathOf(byte[] key) {
         int length = NODE_BYTES.length;
         return key.length >= length && Arrays.equals(key, 0, length, NODE_BYTES, 0, length)
@@ -75,12 +75,12 @@ public final class TreePaths {
                 : null;
     }
 
-    /** The key of a session. */
+    /** Returns the store key of a ZooKeeper session. */
     public static String session(long id) {
         return SESSIONS + Long.toHexString(id);
     }
 
-    /** The count of a node that has never had a child created or deleted. */
+    /** Returns the child counts of a node under which no child was ever created or deleted. */
     public static ZnodeChildren firstChildren(String path, Znode node) {
         return ZnodeChildren.newBuilder()
                 .setPresent(BUILT_IN.getOrDefault(path, 0))
@@ -88,7 +88,7 @@ public final class TreePaths {
                 .build();
     }
 
-    /** The path above; the root's is itself. */
+    /** Returns the parent of a path. The root is its own parent. */
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash <= 0 ? "/" : path.substring(0, slash);
@@ -99,12 +99,12 @@ public final class TreePaths {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** A path below another. */
+    /** Returns the path of the child {@code name} of a node. */
     public static String child(String path, String name) {
         return (path.equals("/") ? path : path + "/") + name;
     }
 
-    /** Whether ZooKeeper takes a path. */
+    /** Returns whether a path is valid by ZooKeeper's rules. */
     public static boolean isValid(String path) {
         for (int i = 0; i < path.length(); i++) {
             char c = path.charAt(i);

@@ -11,19 +11,25 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What can be said of writes without the tree. */
+/** Classifies ZooKeeper writes without reading the tree. */
 public final class TreeWrites {
     private TreeWrites() {}
 
-    /** What they need of a user: to write the keys of their nodes, and to read those that they only check. */
+    /**
+     * Returns the permissions that ZooKeeper writes require: write access to the nodes that they change, and read
+     * access to those that they only check.
+     */
     public static Need need(List<TreeWrite> writes) {
         return (rights, attached) -> ops(writes).allMatch(op -> isAllowed(op, rights));
     }
 
-    /** Does not depend on the tree, so a refusal does not reveal whether a node exists. */
+    /**
+     * Checks the permission for one operation without reading the tree, so that a rejection does not reveal whether the
+     * node exists.
+     */
     private static boolean isAllowed(TreeOp op, Rights rights) {
         if (op.getType() == TreeOp.Type.IMPORT) {
-            return rights.isRoot(); // It ignores ACLs.
+            return rights.isRoot(); // An import bypasses ACLs.
         }
         byte[] key = TreePaths.key(op.getPath());
         KeyRange range = op.getSequential() ? KeyRange.ofPrefix(key) : KeyRange.of(key);
@@ -40,7 +46,7 @@ public final class TreeWrites {
         return !prefix.isEmpty() && permission.test(KeyRange.ofPrefix(prefix.toByteArray()));
     }
 
-    /** Whether an operation creates an empty persistent or container node that keeps no other user out. */
+    /** Returns whether an operation creates an empty persistent or container node with an open ACL. */
     public static boolean createsPlainNode(TreeOp op) {
         Znode node = op.getNode();
         return op.getType() == TreeOp.Type.CREATE
@@ -51,12 +57,12 @@ public final class TreeWrites {
                 && node.getAclList().containsAll(Acls.OPEN);
     }
 
-    /** Whether they may make the store larger. */
+    /** Returns whether the writes may enlarge the store. */
     public static boolean grow(List<TreeWrite> writes) {
         return ops(writes).anyMatch(TreeOp::hasNode);
     }
 
-    /** All their operations. */
+    /** Returns the operations of all writes, in order. */
     public static Stream<TreeOp> ops(List<TreeWrite> writes) {
         return writes.stream().flatMap(write -> write.getOpsList().stream());
     }

@@ -1,6 +1,6 @@
 /**
- * The rules of ZooKeeper's tree, whose nodes are keys of the store: paths, access lists, and what a write comes to. Nothing here
- * knows the store; objects belong to the thread that makes them.
+ * The rules of ZooKeeper's tree, whose nodes are stored as keys: paths, ACLs, and the key changes that each operation
+ * causes. This package does not depend on the storage engine, and its objects are not thread-safe.
  */
 @NullMarked
 package io.fairlead.kv.tree;

@@ -6,7 +6,10 @@ import io.fairlead.kv.proto.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which branches a transaction and its nested transactions take: all decided on the state before the outermost. */
+/**
+ * The branches that a transaction and its nested transactions take. All comparisons are evaluated before any operation
+ * runs.
+ */
 final class Branches {
     private final TxnRequest txn;
     private final boolean succeeded;

@@ -10,7 +10,7 @@ import java.util.List;
 final class Compares {
     private Compares() {}
 
-    /** Tells if all compares hold now. */
+    /** Returns whether all compares hold now. */
     static boolean allHold(KeySpace keySpace, List<Compare> compares) {
         for (Compare compare : compares) {
             if (!holds(keySpace, compare)) {
@@ -20,7 +20,7 @@ final class Compares {
         return true;
     }
 
-    /** Tells if a compare holds for every key of its range; a range without keys counts as one absent key. */
+    /** Returns whether a compare holds for every key of its range; a range without keys counts as one absent key. */
     private static boolean holds(KeySpace keySpace, Compare compare) {
         KeyRange range = KeyRange.of(
                 compare.getKey().toByteArray(), compare.getRangeEnd().toByteArray());
@@ -42,7 +42,10 @@ final class Compares {
         return any[0] ? all[0] : holdsForAbsent(compare);
     }
 
-    /** The numbers of an absent key are 0; its value differs from every value and yet is unequal to none. */
+    /**
+     * Evaluates a comparison for a missing key. Its version, revisions and lease count as 0, and every value comparison
+     * fails.
+     */
     private static boolean holdsForAbsent(Compare compare) {
         return switch (compare.getTarget()) {
             case VALUE -> false;

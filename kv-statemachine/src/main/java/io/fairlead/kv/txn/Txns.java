@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one transaction: chooses branches, checks what they need against the state before, then executes them in
- * order. Nothing can fail once the first operation is under way.
+ * Executes one transaction: chooses the branches, validates their operations against the initial state, and then runs
+ * them in order. No operation can fail after the first has started.
  */
 public final class Txns {
     private static final int HEADER = 1;
@@ -30,29 +30,29 @@ public final class Txns {
     }
 
     /**
-     * Executes a transaction that only reads.
+     * Executes a read-only transaction.
      *
-     * @param out gets the response's fields behind the header
+     * @param out receives the response without its header
      */
     public static Optional<KvError> read(KeySpace keySpace, TxnRequest txn, ProtoWriter out) {
         return new Txns(keySpace, null).execute(txn, out);
     }
 
     /**
-     * Executes a transaction within a write that was begun.
+     * Executes a transaction within a write that the caller has begun.
      *
-     * @param out gets the response's fields behind the header
+     * @param out receives the response without its header
      */
     public static Optional<KvError> write(KeySpace keySpace, WriteOps writing, TxnRequest txn, ProtoWriter out) {
         return new Txns(keySpace, writing).execute(txn, out);
     }
 
-    /** Tells if the transaction's own compares hold now. */
+    /** Returns whether the transaction's top-level comparisons succeed in the current state. */
     public static boolean holds(KeySpace keySpace, TxnRequest txn) {
         return Compares.allHold(keySpace, txn.getCompareList());
     }
 
-    /** Tells if an operation of the transaction, in either branch, puts a key. */
+    /** Returns whether an operation of the transaction, in either branch, puts a key. */
     public static boolean puts(TxnRequest txn) {
         return puts(txn.getSuccessList()) || puts(txn.getFailureList());
     }
@@ -67,8 +67,8 @@ public final class Txns {
     }
 
     /**
-     * Tells if the transaction may change much more than it has bytes, in either branch: because it deletes ranges, or
-     * puts values that are in the store already.
+     * Returns whether either branch may write far more than the size of the request, because it deletes a range or uses
+     * {@code ignore_value}.
      */
     public static boolean mayChangeMuch(TxnRequest txn) {
         return mayChangeMuch(txn.getSuccessList()) || mayChangeMuch(txn.getFailureList());
@@ -86,7 +86,7 @@ public final class Txns {
         return false;
     }
 
-    /** Tells if an operation of the transaction reads at a revision that it names. */
+    /** Returns whether either branch reads at an explicit revision. */
     public static boolean readsPast(TxnRequest txn) {
         return readsPast(txn.getSuccessList()) || readsPast(txn.getFailureList());
     }
@@ -152,13 +152,16 @@ public final class Txns {
         }
     }
 
-    /** Reading changes no revision, so that the header can be written first, and what was read need not be copied. */
+    /**
+     * Executes a range operation. A read does not change the revision, so the header is written first, which avoids
+     * copying the body.
+     */
     private void range(RangeRequest request, ProtoWriter response) {
         header(response);
         RangeQuery.answer(keySpace, request, response);
     }
 
-    /** A response inside a transaction has a header with nothing but the revision as it is by then. */
+    /** Runs a write operation, and prefixes its response with a header that contains only the resulting revision. */
     private void withHeader(ProtoWriter response, Body body) {
         ProtoWriter rest = new ProtoWriter(64, response.maxBytes());
         body.writeTo(rest);

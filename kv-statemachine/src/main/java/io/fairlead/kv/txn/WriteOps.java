@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Put and delete, alone or as parts of a transaction.
  *
- * <p><b>Threads:</b> the applier.
+ * <p><b>Threads:</b> the applier thread only.
  */
 public final class WriteOps {
     private static final int PREV_KV = 2;
@@ -33,12 +33,15 @@ public final class WriteOps {
         this.limits = limits;
     }
 
-    /** Why a put on its own cannot be executed on the present state, if so. */
+    /** Returns the error if a standalone put cannot be executed in the current state. */
     public Optional<KvError> check(PutRequest put) {
         return checkLease(put).or(() -> checkPrevious(put)).or(() -> checkLimits(put));
     }
 
-    /** Why a put in a transaction cannot be executed, if so: etcd looks in the other order here. */
+    /**
+     * Returns the error if a put in a transaction cannot be executed. Here etcd checks the key before the lease, unlike
+     * for a standalone put.
+     */
     Optional<KvError> checkInTxn(PutRequest put) {
         return checkPrevious(put).or(() -> checkLease(put)).or(() -> checkLimits(put));
     }
@@ -58,7 +61,7 @@ public final class WriteOps {
         return isMissing ? Optional.of(KvError.KEY_NOT_FOUND) : Optional.empty();
     }
 
-    /** Executes a put that was checked; {@code out} gets the response's fields behind the header. */
+    /** Executes a validated put, and writes the response without its header to {@code out}. */
     public void put(PutRequest put, ProtoWriter out) {
         byte[] key = put.getKey().toByteArray();
         ByteString value = put.getValue();
@@ -76,7 +79,7 @@ public final class WriteOps {
         writer.put(key, value, lease);
     }
 
-    /** Executes a deletion; {@code out} gets the response's fields behind the header. */
+    /** Executes a deletion, and writes the response without its header to {@code out}. */
     public void delete(DeleteRangeRequest delete, ProtoWriter out) {
         KeyRange range =
                 KeyRange.of(delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray());

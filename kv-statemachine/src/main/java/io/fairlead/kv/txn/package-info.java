@@ -1,7 +1,7 @@
 /**
- * Validates and evaluates transactions: compare, then, else. Internal.
+ * Executes transactions: evaluates the comparisons, then runs the success or the failure branch. Internal.
  *
- * <p>Belongs to the applier.
+ * <p>Only the applier thread executes transactions that write.
  */
 @NullMarked
 package io.fairlead.kv.txn;

@@ -1,6 +1,6 @@
 package io.fairlead.kv.wal;
 
-/** An entry of etcd's log, as a {@code raftpb.Entry} has it. */
+/** An entry of etcd's Raft log, decoded from a {@code raftpb.Entry}. */
 public final class LoggedEntry {
     private final long index;
     private final long term;
@@ -14,22 +14,23 @@ public final class LoggedEntry {
         this.data = data;
     }
 
-    /** Its place in the log. */
     public long index() {
         return index;
     }
 
-    /** That of the leader that appended it. */
     public long term() {
         return term;
     }
 
-    /** Whether it asks for a change of the store; others change the members. */
+    /** Returns whether this is a normal entry, as opposed to a membership change. */
     public boolean isChange() {
         return isChange;
     }
 
-    /** An {@code InternalRaftRequest}, not to be changed; empty for the entry with which a leader begins. */
+    /**
+     * Returns the serialized {@code InternalRaftRequest}, which must not be modified. It is empty for a new leader's
+     * no-op entry.
+     */
     public byte[] data() {
         return data;
     }

@@ -1,6 +1,6 @@
 package io.fairlead.kv.wal;
 
-/** A CRC32C over all records of a log, which goes on from file to file. Java's own cannot begin with that of another file. */
+/** A CRC32C that continues across the files of etcd's log. The JDK's implementation cannot start from a given value. */
 final class RunningChecksum {
     private static final int REVERSED_POLYNOMIAL = 0x82F63B78;
     private static final int[] TABLE = table();

@@ -17,20 +17,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Reads the write-ahead log of an etcd that is stopped.
+ * Reads the write-ahead log of a stopped etcd member.
  *
- * <p>The log is a directory of files, {@code SEQUENCE-INDEX.wal}. A record is its length in eight bytes, little-endian, with
- * the length of its padding in the highest one, and a {@code walpb.Record}: type, checksum of all data so far, data. Zeros
- * stand behind the last record. An entry takes the place of an earlier one of the same index, and of all behind that.
+ * <p>The log is a directory of files named {@code SEQUENCE-INDEX.wal}. Each record has an 8-byte little-endian length,
+ * whose top byte gives the padding, and a {@code walpb.Record} with a type, a running checksum and data. Zeros follow
+ * the last record. An entry replaces all earlier entries with the same or a higher index.
  *
- * <p><b>Memory:</b> the entries that are asked for.
+ * <p><b>Memory:</b> the returned entries.
  */
 public final class WriteAheadLog {
     private static final int ENTRY = 2;
     private static final int CHECKSUM = 4;
     private static final int SNAPSHOT = 5;
 
-    /** Disks write sectors: one that is all zero, inside a record, was not reached before a crash. */
+    /** The disk sector size. An all-zero sector inside a record indicates a torn write. */
     private static final int SECTOR_BYTES = 512;
 
     private static final int PREFIX_BYTES = 8;
@@ -54,11 +54,11 @@ public final class WriteAheadLog {
     }
 
     /**
-     * Reads the entries behind an index, in their order and without a gap. Those are among them which the member did not
-     * know to be committed: one that was acknowledged may be.
+     * Reads the consecutive entries after an index. This includes entries that the member did not know to be committed,
+     * because they may have been acknowledged to a client.
      *
      * @param directory {@code member/wal}
-     * @throws IOException if the log is damaged, or does not reach back to that index
+     * @throws IOException if the log is corrupt, or does not reach back to that index
      */
     public static List<LoggedEntry> readBehind(long index, Path directory) throws IOException {
         return new WriteAheadLog(files(directory), index).read();
@@ -76,7 +76,7 @@ public final class WriteAheadLog {
         }
     }
 
-    /** Fails if an etcd runs, which has locked the file that it writes to. */
+    /** Throws if a running etcd member holds the lock on the newest log file. */
     public static void requireUnused(Path directory) throws IOException {
         List<Path> files = files(directory);
         Path newest = files.get(files.size() - 1);
@@ -142,7 +142,7 @@ public final class WriteAheadLog {
         }
     }
 
-    /** Takes a record, unless it is not what its checksum says. */
+    /** Processes one log record. Returns false if it is malformed or has a wrong checksum. */
     private boolean take(byte[] bytes) throws IOException {
         try {
             LogRecord found = logRecord(bytes);

@@ -1,7 +1,7 @@
 /**
- * The write-ahead log of an etcd that is stopped: what its database does not have yet. Internal.
+ * Reads the write-ahead log of a stopped etcd member, for the entries that its database does not include yet. Internal.
  *
- * <p>Objects belong to whoever made them.
+ * <p>The classes are not thread-safe.
  */
 @NullMarked
 package io.fairlead.kv.wal;

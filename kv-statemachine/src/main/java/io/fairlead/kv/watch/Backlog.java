@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watchers that wait for changes from disk, by the place that they have reached. One piece of history after the other
- * is read on a worker of its own, and serves all who wait in it.
+ * Serves lagging watchers from disk. Watchers are ordered by their position in the history. A separate worker reads one
+ * chunk at a time, which serves all watchers positioned in it.
  *
- * <p><b>Order:</b> whose turn it is goes round. The first place collects on its way everybody whom it reaches, so that a
- * hundred thousand who come back at once soon share their readings. The last place is done quickly, and most who come are
- * near the end. Each place in between has its turn too: nobody waits for one who has a long way to go.
+ * <p><b>Fairness:</b> reads rotate between three positions. The oldest picks up the watchers that it passes, so that
+ * many reconnecting clients soon share reads. The newest finishes quickly, and most watchers start near it. The
+ * positions in between take turns, so that no watcher waits for one that is far behind.
  *
- * <p><b>Threads:</b> the worker of the watches.
+ * <p><b>Threads:</b> the watch worker thread only.
  */
 final class Backlog {
     private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
@@ -35,14 +35,14 @@ final class Backlog {
     private final Views views;
     private final Limits limits;
     private final NavigableMap<Revision, List<Watcher>> places = new TreeMap<>();
-    private final List<Watcher> arrivals = new ArrayList<>(); // while something is read, perhaps without their ranges
+    private final List<Watcher> arrivals = new ArrayList<>(); // Added during a read, which may omit their keys.
     private final List<Batch> kept = new ArrayList<>();
-    private long keptAfter; // whoever waits behind that, and before what is kept first, goes on there
-    private long lostUpTo; // there was no room to keep it
-    private Revision between = new Revision(0, 0); // whose turn it was last, of all in between
+    private long keptAfter; // A watcher past this revision may skip ahead to the first retained batch.
+    private long lostUpTo; // The last revision of the latest batch that could not be retained.
+    private Revision between = new Revision(0, 0); // The round-robin cursor over watcher positions.
     private int turn;
     private boolean reading;
-    private @Nullable Batch beingRead; // if it is a kept one
+    private @Nullable Batch beingRead; // The retained batch that the current disk read uses, if any.
 
     Backlog(WatchLoop loop, Worker worker, Worker disk, Views views, Limits limits) {
         this.loop = loop;
@@ -52,7 +52,7 @@ final class Backlog {
         this.limits = limits;
     }
 
-    /** The watcher is served from disk, from its place on. */
+    /** Queues a watcher to catch up from disk, starting at its current position. */
     void add(Watcher watcher) {
         watcher.become(Watcher.State.BEHIND);
         if (reading) {
@@ -68,9 +68,8 @@ final class Backlog {
     }
 
     /**
-     * Watchers who knew everything before a batch have to read it: its view is kept for them, since a compaction may come
-     * before their turn, and they have done nothing to miss what it deletes. Whoever still reads what was kept before
-     * comes to this batch, too.
+     * Retains the view of a batch that up-to-date watchers must read from disk, so that a compaction before their turn
+     * cannot cancel them. Watchers that are still reading earlier retained batches need this one too.
      */
     void keep(Batch batch) {
         if (kept.isEmpty()) {
@@ -90,7 +89,7 @@ final class Backlog {
                 && before.after() >= view.state().compactedRevision()) {
             kept.remove(before);
             before.release();
-            kept.add(Batch.onDisk(before.after(), batch.last(), view)); // it has everything that the other had
+            kept.add(Batch.onDisk(before.after(), batch.last(), view)); // The new view covers both batches.
         } else if (view != null && kept.size() < MAX_KEPT) {
             kept.add(batch);
         } else {
@@ -99,18 +98,21 @@ final class Backlog {
         }
     }
 
-    /** The live watchers were told of a batch; whoever still reads what was kept was not. */
+    /**
+     * Retains a batch that live watchers have received, if lagging watchers are still reading earlier retained batches.
+     * Otherwise releases it.
+     */
     void follow(Batch batch) {
         if (kept.isEmpty()) {
             batch.release();
-        } else if (batch.view() == null) { // nobody wanted it when this was handed over
+        } else if (batch.view() == null) { // No view was needed when the batch was queued, so use the latest.
             keep(Batch.restored(batch.after(), batch.last(), views.acquire()));
         } else {
             keep(batch.withoutChanges());
         }
     }
 
-    /** Whether somebody waits in a batch, or behind {@code after} for what it has. */
+    /** Returns whether a lagging watcher is positioned between {@code after} (exclusive) and the end of the batch. */
     private boolean isNeeded(long after, Batch batch) {
         Revision from = new Revision(after + 1, 0);
         Revision to = new Revision(batch.last() + 1, 0);
@@ -118,7 +120,7 @@ final class Backlog {
                 || arrivals.stream().anyMatch(watcher -> after < watcher.main() && watcher.main() <= batch.last());
     }
 
-    /** Reads on, if somebody waits and nothing is being read. */
+    /** Starts the next disk read, if a watcher is lagging and no read is in progress. */
     void serve() {
         if (reading || places.isEmpty()) {
             return;
@@ -144,7 +146,10 @@ final class Backlog {
         return between;
     }
 
-    /** What those who wait are interested in, if they are few: the others' changes need not be read. */
+    /**
+     * Returns the key ranges to read from disk: those of the lagging watchers if there are few, otherwise all watched
+     * ranges.
+     */
     private RangeIndex watched() {
         RangeIndex watched = RangeIndex.EMPTY;
         int watchers = 0;
@@ -160,7 +165,7 @@ final class Backlog {
         return watched;
     }
 
-    /** The batch that is kept for those who have reached a revision; null if the newest view will do. */
+    /** Returns the retained batch that contains a revision, or null if the latest view should be read. */
     private @Nullable Batch keptFor(long revision) {
         for (Batch batch : kept) {
             if (batch.after() < revision && revision <= batch.last() && revision >= batch.compacted()) {
@@ -171,8 +176,8 @@ final class Backlog {
     }
 
     /**
-     * Tells if a watcher can go on with what is kept. Between two batches nothing has happened to what it watches, or that
-     * would be kept: then it goes on with the next one.
+     * Returns whether a watcher can continue from a retained batch. A watcher between two batches is advanced to the
+     * next one, because any change of its keys in the gap would have been retained.
      */
     private boolean findKept(Watcher watcher) {
         for (Batch batch : kept) {
@@ -238,7 +243,7 @@ final class Backlog {
         arrivals.forEach(this::place);
         arrivals.clear();
         while (!kept.isEmpty() && !isNeeded(keptAfter, kept.get(0))) {
-            Batch read = kept.remove(0); // whoever needed it has moved on, perhaps to the next one
+            Batch read = kept.remove(0); // No watcher needs this batch any more.
             read.release();
             keptAfter = read.last();
             if (kept.isEmpty()) {
@@ -248,7 +253,7 @@ final class Backlog {
         serve();
     }
 
-    /** Gives back what is held; called when the workers are closed. */
+    /** Releases the retained views. Call it after the workers are closed. */
     void close() {
         kept.forEach(Batch::release);
         kept.clear();

@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the applier hands over of a commit: the changes of keys that somebody watches.
+ * The changes of watched keys in one commit, which the applier passes to the watch worker.
  *
  * @param after the revision before the first change
  * @param last the revision of the last change
- * @param changes the changes; null if they have to be read from the store
- * @param view the store after the commit, if something may have to be read; whoever takes the batch gives it back
+ * @param changes the changes; null if they must be read from disk
+ * @param view the store after the commit, if a disk read may be needed; the receiver must release it
  * @param compacted the oldest revision whose changes the view has
- * @param bytes how much memory the changes take, about
+ * @param bytes the approximate memory size of the changes
  */
 record Batch(
         long after,
@@ -29,22 +29,27 @@ record Batch(
         return new Batch(after, last, changes, view, compacted(after, view), bytes);
     }
 
-    /** A batch whose changes stand in the store only. */
+    /** Creates a batch whose changes must be read from disk. */
     static Batch onDisk(long after, long last, View view) {
         return new Batch(after, last, null, view, compacted(after, view), 0);
     }
 
-    /** What a store has that took the place of another. */
+    /**
+     * Creates a batch that is read from a view whose history may already be compacted, such as an installed snapshot.
+     */
     static Batch restored(long after, long last, View view) {
         return new Batch(after, last, null, view, view.state().compactedRevision(), 0);
     }
 
-    /** A compaction that was committed together with changes has deleted nothing yet when the view is made. */
+    /**
+     * Returns the oldest revision to read from a batch's view. A compaction in the same commit has not deleted the
+     * batch's changes yet.
+     */
     private static long compacted(long after, @Nullable View view) {
         return view == null ? after : Math.min(after, view.state().compactedRevision());
     }
 
-    /** The same for those who read from disk. */
+    /** Returns a copy without the in-memory changes, for watchers that read from disk. */
     Batch withoutChanges() {
         return new Batch(after, last, null, view, compacted, 0);
     }

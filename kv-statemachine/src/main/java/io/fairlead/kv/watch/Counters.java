@@ -3,9 +3,10 @@ package io.fairlead.kv.watch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts what there is to be counted.
+ * Counts watch streams, watchers and delivered events.
  *
- * <p><b>Threads:</b> streams, any; the others are written by the worker of the watches and read by any.
+ * <p><b>Threads:</b> any thread may read the counts and update the stream count. Only the watch worker thread updates
+ * the others.
  */
 final class Counters {
     private final AtomicLong streams = new AtomicLong();
@@ -29,7 +30,7 @@ final class Counters {
         add(events, more);
     }
 
-    /** One thread writes, so nothing has to be locked. */
+    /** Adds to a counter without an atomic update, which is safe because only one thread writes it. */
     private static void add(AtomicLong counter, int more) {
         counter.lazySet(counter.get() + more);
     }

@@ -10,7 +10,7 @@ import java.util.Map;
  * recipients, and ends at a revision boundary. A single revision is split if the group accepts fragments, and otherwise
  * only if it exceeds {@link Limits#wholeBytes}, the most that is read at a time.
  *
- * <p><b>Threads:</b> the worker of the watches.
+ * <p><b>Threads:</b> the watch worker thread only.
  */
 final class EventDelivery {
     private final Group group;
@@ -28,10 +28,10 @@ final class EventDelivery {
     }
 
     /**
-     * Tells a watcher what it does not know yet, as long as its stream takes it.
+     * Sends a watcher the changes that it has not received, while its stream is ready.
      *
-     * @param to what the changes are complete up to: that revision is in the header of the last message
-     * @return false if something is left, and the watcher stalled
+     * @param to the position up to which the changes are complete, for the header of the last message
+     * @return false if the watcher stalled before it received all changes
      */
     boolean tell(Watcher watcher, Extent to) {
         int next = 0;
@@ -65,7 +65,7 @@ final class EventDelivery {
         return new Part(end, Message.of(changes.subList(from, end), group.withPrevious(), revision, isCut));
     }
 
-    /** Where a message that begins with a change ends. */
+    /** Returns the exclusive end index of the message that starts with the change at {@code from}. */
     private int end(int from) {
         long maxBytes = group.maxPartBytes() > 0 ? group.maxPartBytes() : Long.MAX_VALUE;
         int revisions = 0;

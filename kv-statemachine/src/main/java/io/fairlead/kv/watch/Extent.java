@@ -1,16 +1,16 @@
 package io.fairlead.kv.watch;
 
 /**
- * How far some changes reach: everything before a place is among them.
+ * The exclusive end position of a list of changes: the list is complete up to there.
  *
  * @param main the revision of the next change
- * @param sub that change's place in its revision; more than 0 if the changes end within it
+ * @param sub the sub-revision of the next change; above 0 if the list ends within a revision
  */
 record Extent(long main, int sub) {
-    /** The changes say for themselves how far they reach. */
+    /** Means that a list of changes ends with the revision of its last change. */
     static final Extent OF_CHANGES = new Extent(0, 0);
 
-    /** The last revision that is complete. */
+    /** Returns the last revision whose changes are all included. */
     long revision() {
         return main - 1;
     }

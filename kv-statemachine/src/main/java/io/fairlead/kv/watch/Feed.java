@@ -14,14 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings changes from the applier to the worker of the watches, and no change that nobody watches: then the applier pays
- * for a look into the index, and the worker sleeps on.
+ * Passes changes of watched keys from the applier to the watch worker. A change of an unwatched key costs one index
+ * lookup, and does not wake the worker.
  *
- * <p>Nothing falls between the two. The applier first publishes the view with its changes, then looks into the index. The
- * worker first publishes an index with a new range, then looks which revision the newest view has: the new watcher is
- * live behind that one. So either the applier finds the range, or the worker finds the changes.
+ * <p>A new watcher cannot miss a change. The applier publishes its view and then reads the index of watched ranges. The
+ * worker publishes the index with the new range and then reads the latest view's revision, after which the watcher is
+ * live. So either the applier sees the range, or the worker sees the change in the view.
  *
- * <p><b>Threads:</b> {@link #committed} and {@link #restored}, the applier; the others, the worker of the watches.
+ * <p><b>Threads:</b> the applier thread calls {@link #committed} and {@link #restored}; the watch worker thread calls
+ * the rest.
  */
 final class Feed {
     private final Views views;
@@ -41,24 +42,27 @@ final class Feed {
         this.views = views;
     }
 
-    /** {@code wakeUp} sees to it that the worker takes what is there. */
+    /** Starts the feed. The callback must schedule the watch worker to poll the queued batches. */
     void start(Limits toKeep, Runnable toWakeUp) {
         limits = toKeep;
         handled.accumulateAndGet(state().revision(), Math::max);
         wakeUp = toWakeUp;
-        awake.set(false); // A snapshot that was restored before the start has woken no worker.
+        awake.set(false); // A snapshot installed before the start set this flag without waking a worker.
     }
 
     void committed(ChangeBatch batch) {
         RangeIndex watched = index;
         boolean isForSomebody = !watched.isEmpty() && batch.last() > batch.after() && handOver(batch, watched);
-        handled.set(batch.last()); // before the flag is read: the worker sets the flag, then reads this
+        handled.set(batch.last()); // Set before the wake flag is read; the worker uses the opposite order.
         if (wakesOnEveryCommit || (isForSomebody && !canWait(batch, watched))) {
             wake();
         }
     }
 
-    /** Asked behind the handing over: a worker whose rest has ended meanwhile finds the batch, or is woken for it. */
+    /**
+     * Returns whether a batch can wait for the batching interval to end, because only large groups watch its keys. Call
+     * it after queuing the batch, so that the worker cannot miss it if the interval ends concurrently.
+     */
     private boolean canWait(ChangeBatch batch, RangeIndex watched) {
         if (!rests || lastOnDisk == batch.last() || waitingBytes.get() > limits.gatheredBytes()) {
             return false;
@@ -125,25 +129,25 @@ final class Feed {
         wakesOnEveryCommit = wakes;
     }
 
-    /** Whatever is handed over from here on wakes the worker again. */
+    /** Clears the wake-up flag, so that the next queued batch wakes the worker again. */
     void awoken() {
         awake.set(false);
     }
 
     /**
-     * What only crowds watch wakes the worker no more, until {@link #endRest}. A message to each of them is a system call for
-     * each connection, however little it says; so changes that follow each other closely share one. Nobody else waits.
+     * Delays events for large groups of watchers until {@link #endRest}. Each message costs a system call per
+     * connection, so changes in quick succession should share one. Other watchers are not delayed.
      */
     void rest() {
         rests = true;
     }
 
-    /** The worker is about to take what has gathered. */
+    /** Stops delaying events. The worker must then deliver the accumulated batches. */
     void endRest() {
         rests = false;
     }
 
-    /** The next batch, whose view is to be released; null if there is none. */
+    /** Removes and returns the next batch, or null if there is none. The caller must release its view. */
     @Nullable Batch poll() {
         Batch batch = batches.poll();
         if (batch != null) {
@@ -153,14 +157,14 @@ final class Feed {
     }
 
     /**
-     * Nobody reads from disk any more what was handed over up to a revision. Until then all that follows comes with its
-     * view: a compaction may overtake those who read, and they come to it, too.
+     * Records that no watcher needs to read the batches up to a revision from disk. Until then, every new batch carries
+     * its view, to protect those watchers from compaction.
      */
     void caughtUp(long revision) {
         caughtUpTo = revision;
     }
 
-    /** A revision up to which everything was handed over. */
+    /** Returns the revision up to which all watched changes have been queued. */
     long handled() {
         return handled.get();
     }
@@ -169,12 +173,12 @@ final class Feed {
         return index;
     }
 
-    /** From here on the applier looks into this index. */
+    /** Publishes the index of watched ranges that the applier uses from now on. */
     void publish(RangeIndex next) {
         index = next;
     }
 
-    /** The newest state that can be read. */
+    /** Returns the revisions of the store's latest published view. */
     StoreState state() {
         View view = views.acquire();
         try {
@@ -184,7 +188,7 @@ final class Feed {
         }
     }
 
-    /** Gives back what nobody takes any more; called when the worker is closed. */
+    /** Releases the batches that are still queued. Call it after the worker is closed. */
     void close() {
         index = RangeIndex.EMPTY;
         for (Batch batch = batches.poll(); batch != null; batch = batches.poll()) {

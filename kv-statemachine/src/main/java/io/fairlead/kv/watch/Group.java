@@ -6,14 +6,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watchers that want the same: what one is told is made once for all.
+ * The watchers that have the same range and options. Each message is built once for the whole group.
  *
- * <p><b>Threads:</b> the range and the options never change and may be read by any, as may the size; the rest belongs to the worker of the
- * watches. One object for both, since there may be hundreds of thousands.
+ * <p><b>Threads:</b> any thread may read the size and the immutable range and options. Only the watch worker thread
+ * uses the rest. Both parts share one object to save memory, because there may be hundreds of thousands of groups.
  */
 final class Group implements Comparable<Group> {
     private final byte[] from;
-    private final byte @Nullable [] to; // the array of "from" itself for a single key, null for no end
+    private final byte @Nullable [] to; // The same array as "from" for a single key; null for no upper bound.
     private final boolean withPrevious;
     private final boolean withPuts;
     private final boolean withDeletes;
@@ -63,7 +63,7 @@ final class Group implements Comparable<Group> {
                 || (to == from ? Arrays.compareUnsigned(key, from) <= 0 : Arrays.compareUnsigned(key, to) < 0);
     }
 
-    /** Orders by the first key; which order equal ones have matters to nobody. */
+    /** Orders groups by start key. Ties are broken by range end and options. */
     @Override
     public int compareTo(Group other) {
         int order = Arrays.compareUnsigned(from, other.from);
@@ -76,7 +76,7 @@ final class Group implements Comparable<Group> {
         return order != 0 ? order : Integer.compare(maxPartBytes, other.maxPartBytes);
     }
 
-    /** Compares where the ranges end; a single key ends just behind itself, before any longer one. */
+    /** Compares the ends of two ranges. A single-key range ends immediately after its key. */
     int compareEnd(Group other) {
         byte[] end = to;
         byte[] otherEnd = other.to;
@@ -101,7 +101,7 @@ final class Group implements Comparable<Group> {
         return Arrays.hashCode(from) * 31 + options();
     }
 
-    /** The revision behind which the applier has handed over every change of the range. */
+    /** Returns the revision after which the applier has queued every change in this group's range. */
     long since() {
         return since;
     }
@@ -118,7 +118,7 @@ final class Group implements Comparable<Group> {
         return size;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the watch worker thread writes the size.
     void add(Watcher watcher) {
         size++;
         Watcher next = first;
@@ -129,7 +129,7 @@ final class Group implements Comparable<Group> {
         first = watcher;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the watch worker thread writes the size.
     void remove(Watcher watcher) {
         size--;
         Watcher previous = watcher.previous;
@@ -152,7 +152,7 @@ final class Group implements Comparable<Group> {
         }
     }
 
-    /** What the group is being told; null if nothing. */
+    /** Returns the events that are being collected for this group, or null if there are none. */
     @Nullable EventDelivery telling() {
         return telling;
     }

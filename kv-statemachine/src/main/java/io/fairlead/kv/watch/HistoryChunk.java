@@ -23,7 +23,7 @@ final class HistoryChunk implements ChangeReader.Visitor {
     private int seen;
     private int revisions;
     private long bytes;
-    private long bytesBefore; // the revision that is being read
+    private long bytesBefore; // The size of the chunk before the current revision.
 
     private HistoryChunk(View view, long compacted, RangeIndex watched, Limits limits) {
         this.watched = watched;
@@ -32,7 +32,10 @@ final class HistoryChunk implements ChangeReader.Visitor {
         this.compacted = compacted;
     }
 
-    /** Reads from a place on what {@code watched} has; nothing before the compacted revision, which is gone. */
+    /**
+     * Reads the changes of watched keys from position {@code main.sub}, or from the compacted revision if that is
+     * later.
+     */
     static HistoryChunk of(View view, long compacted, RangeIndex watched, Limits limits, long main, int sub) {
         HistoryChunk reading = new HistoryChunk(view, compacted, watched, limits);
         boolean isCompacted = main < compacted;
@@ -88,7 +91,7 @@ final class HistoryChunk implements ChangeReader.Visitor {
         return compacted;
     }
 
-    /** Where it ends. */
+    /** Returns the position of the first change after this chunk. */
     Extent extent() {
         return new Extent(main, sub);
     }

@@ -1,46 +1,56 @@
 package io.fairlead.kv.watch;
 
 /**
- * How much is done at a time, and kept in memory.
+ * The batch sizes and memory limits of watch delivery.
  *
- * @param revisions changed by one message or one reading from disk, at most; so many previous versions are read at once
- * @param bytes of recent changes that are kept; other limits are in proportion
+ * @param revisions the maximum number of revisions per message or disk read, and of previous versions read for one
+ *     batch
+ * @param bytes the size of the cache of recent changes; the other size limits are derived from it
  */
 record Limits(int revisions, long bytes) {
-    /** Suits a heap of 256 MB. */
+    /** The default limits, which suit a heap of 256 MB. */
     static final Limits USUAL = new Limits(1000, 4 << 20);
 
-    /** Changes that one reading from disk looks at, most of which nobody may watch. */
+    /** Returns the maximum number of changes, watched or not, that one disk read scans. */
     int changes() {
         return 10 * revisions;
     }
 
-    /** So many who watch the same are a crowd, which is told less often: see {@link Feed#rest}. */
+    /**
+     * Returns the number of watchers from which a group counts as large, so that its events may be batched. See
+     * {@link Feed#rest}.
+     */
     int crowd() {
         return Math.min(16, revisions);
     }
 
-    /** The messages to large groups of watchers, per {@link WatchLoop#REST_NANOS}, after which events are batched. */
+    /**
+     * Returns how many messages may be sent to large groups per {@link WatchLoop#REST_NANOS} before their events are
+     * batched.
+     */
     int crowdMessages() {
         return Math.min(500, revisions);
     }
 
-    /** What only crowds wait for is told at once when it is so much. */
+    /** Returns the size above which batched events are delivered without further delay. */
     long gatheredBytes() {
         return Math.min(bytes, 16 << 10);
     }
 
-    /** No more revisions are added to a message of this size. */
+    /** Returns the message size at which no further revisions are added. */
     long messageBytes() {
         return bytes / 4;
     }
 
-    /** A single revision with more events does not come whole: nobody could take or hold it. */
+    /**
+     * Returns the size above which the events of one revision are split, even for watchers that did not ask for
+     * fragments.
+     */
     long wholeBytes() {
         return 4 * bytes;
     }
 
-    /** If more waits to be told, the rest is read from disk later. */
+    /** Returns the maximum size of the queued changes. Further changes are read from disk later. */
     long waitingBytes() {
         return 4 * bytes;
     }

@@ -13,10 +13,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events in the forms in which they are taken: bytes for clients, objects for the server itself. Each is made when somebody asks
- * for it, and the objects share their keys and values with the changes.
+ * The events of one watch response, as bytes for clients or as objects for the server's own watchers. Each form is
+ * built on first use, and the objects share their keys and values with the changes.
  *
- * <p><b>Threads:</b> any; two that ask at once make the same twice.
+ * <p><b>Threads:</b> any. Concurrent callers may build the same form twice, which is harmless.
  */
 final class Message implements WatchEvents {
     private static final int EVENTS = 11;
@@ -37,7 +37,6 @@ final class Message implements WatchEvents {
         this.items = items;
     }
 
-    /** A message with {@code changes}. */
     static Message of(List<WatchedChange> changes, boolean withPrevious, long revision, boolean cut) {
         List<Item> items = new ArrayList<>(changes.size());
         for (WatchedChange change : changes) {
@@ -88,7 +87,7 @@ final class Message implements WatchEvents {
         return made;
     }
 
-    /** One event. */
+    /** One watch event: a change and, if requested, the key's previous version. */
     private static final class Item {
         private final Change change;
         private final byte @Nullable [] previous;
@@ -136,7 +135,7 @@ final class Message implements WatchEvents {
             return change.keyValue().length + ProtoWriter.int64Size(MOD_REVISION, missingRevision());
         }
 
-        /** A put has it in its key-value. */
+        /** Returns the mod revision to append to a deletion's key-value, or 0 for a put, which already contains it. */
         private long missingRevision() {
             return change.isDeletion() ? change.revision() : 0;
         }

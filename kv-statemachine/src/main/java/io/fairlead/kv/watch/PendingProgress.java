@@ -12,7 +12,7 @@ final class PendingProgress {
     private long lowest = NONE;
     private long highest;
 
-    /** Adds a request. Returns true if it may be answered earlier than all pending ones. */
+    /** Adds a progress request. Returns true if its revision is lower than that of all pending requests. */
     synchronized boolean add(long revision) {
         boolean isLowest = revision < lowest;
         lowest = Math.min(lowest, revision);
@@ -20,7 +20,9 @@ final class PendingProgress {
         return isLowest;
     }
 
-    /** Removes the requests that a report of {@code revision} answers. Returns false if there are none. */
+    /**
+     * Removes the requests that a progress notification at {@code revision} satisfies. Returns false if there are none.
+     */
     synchronized boolean answer(long revision) {
         if (revision < lowest) {
             return false;

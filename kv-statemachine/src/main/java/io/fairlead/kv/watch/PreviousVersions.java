@@ -5,10 +5,10 @@ import io.fairlead.kv.mvcc.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what the changes of one batch have ended, from the view of that batch: a compaction may have deleted it since.
- * Some are read at once, since they are likely to be in memory; many are not, since everybody waits meanwhile.
+ * Reads the previous versions for a batch of changes from the batch's own view, where a later compaction cannot have
+ * deleted them. The amount is limited, because all watchers wait during these reads.
  *
- * <p><b>Threads:</b> the worker of the watches.
+ * <p><b>Threads:</b> the watch worker thread only.
  */
 final class PreviousVersions {
     private final View view;
@@ -22,7 +22,10 @@ final class PreviousVersions {
         this.limits = limits;
     }
 
-    /** Sees to it that a change has its previous version; returns false if that is too much. */
+    /**
+     * Loads the previous version of a change if it needs one. Returns false if the read budget is used up or the read
+     * fails.
+     */
     boolean read(WatchedChange change) {
         if (!change.lacksPrevious()) {
             return true;
@@ -37,7 +40,7 @@ final class PreviousVersions {
         try {
             previous = reader.previous(change.change());
         } catch (RuntimeException e) {
-            return false; // whoever reads from disk reports it, and tries again
+            return false; // The catch-up read from disk logs the error and retries.
         }
         change.setPrevious(previous);
         versions++;

@@ -4,13 +4,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges that are watched, as a balanced tree in the order of their first keys; each node knows which range below it
- * ends last. A change makes a new index that shares all but one path with the old one.
+ * An interval tree of the watched ranges: an AVL tree ordered by start key, in which each node records the greatest
+ * range end in its subtree. An update copies one path and shares the rest.
  *
  * <p><b>Threads:</b> any; immutable.
  */
 final class RangeIndex {
-    /** Nobody watches. */
     static final RangeIndex EMPTY = new RangeIndex(null, 0);
 
     private final @Nullable Node root;
@@ -25,12 +24,12 @@ final class RangeIndex {
         return root == null;
     }
 
-    /** Tells if anybody wants previous versions. */
+    /** Returns whether any watcher has requested previous versions. */
     boolean wantsPrevious() {
         return withPrevious > 0;
     }
 
-    /** The group that wants the same as this one; null if there is none. */
+    /** Returns the indexed group with the same range and options, or null if there is none. */
     @Nullable Group find(Group like) {
         Node node = root;
         while (node != null) {
@@ -43,19 +42,19 @@ final class RangeIndex {
         return null;
     }
 
-    /** The index with one more group, which it does not have yet. */
+    /** Returns a copy of this index with a group added. The group must not be present. */
     RangeIndex with(Group group) {
         return new RangeIndex(insert(root, group), withPrevious + (group.withPrevious() ? 1 : 0));
     }
 
-    /** The index without a group that it has. */
+    /** Returns a copy of this index with a group removed. The group must be present. */
     RangeIndex without(Group group) {
         return new RangeIndex(remove(root, group), withPrevious - (group.withPrevious() ? 1 : 0));
     }
 
     /**
-     * Tells if any range has the key. One path is enough: if a range on the left ends behind the key and yet none there
-     * has it, then one there starts behind the key, and so do all on the right.
+     * Returns whether any watched range contains the key. Searching one path suffices: if a range in the left subtree
+     * ends after the key without containing it, it starts after the key, and so do all ranges to its right.
      */
     boolean contains(byte[] key) {
         Node node = root;
@@ -74,12 +73,12 @@ final class RangeIndex {
         return false;
     }
 
-    /** Shows the groups whose range has the key. */
+    /** Visits the groups whose range contains the key. */
     void forEach(byte[] key, Consumer<Group> visitor) {
         visit(root, key, visitor);
     }
 
-    /** Shows all groups. */
+    /** Visits all groups of watchers. */
     void forEach(Consumer<Group> visitor) {
         visit(root, visitor);
     }
@@ -132,7 +131,9 @@ final class RangeIndex {
         return balanced(successor, node.left, remove(node.right, successor));
     }
 
-    /** A node whose subtrees differ by two levels at most, which it sets right. */
+    /**
+     * Creates a node from subtrees whose heights differ by at most 2, rotating if needed to restore the AVL balance.
+     */
     private static Node balanced(Group group, @Nullable Node left, @Nullable Node right) {
         int slope = height(left) - height(right);
         if (left != null && slope > 1) {
@@ -164,7 +165,7 @@ final class RangeIndex {
         final Group group;
         final @Nullable Node left;
         final @Nullable Node right;
-        final Group last; // of all below, the one that ends last
+        final Group last; // The group with the greatest range end in this subtree.
         final byte height;
 
         Node(Group group, @Nullable Node left, @Nullable Node right) {

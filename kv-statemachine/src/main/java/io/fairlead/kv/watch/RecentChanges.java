@@ -7,9 +7,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The latest changes that somebody watches, for those who lag behind a little: some megabytes.
+ * Caches a few megabytes of recent watched changes, so that slightly lagging watchers need no disk read.
  *
- * <p><b>Threads:</b> the worker of the watches.
+ * <p><b>Threads:</b> the watch worker thread only.
  */
 final class RecentChanges {
     private final Deque<Batch> batches = new ArrayDeque<>();
@@ -21,7 +21,10 @@ final class RecentChanges {
         maxBytes = limits.bytes();
     }
 
-    /** Keeps changes that go up to a revision, with all previous versions that anybody needs. */
+    /**
+     * Caches the changes up to revision {@code last}, and evicts the oldest if the cache is full. Any needed previous
+     * versions must be loaded.
+     */
     void add(long last, List<WatchedChange> changes) {
         Batch batch = Batch.of(last, last, changes, null);
         batches.add(batch);
@@ -33,21 +36,21 @@ final class RecentChanges {
         }
     }
 
-    /** Nobody needs what is here. */
+    /** Empties the cache when no watchers remain. */
     void clear() {
         if (!batches.isEmpty()) {
             forget(batches.getLast().last());
         }
     }
 
-    /** Something up to a revision is not here. */
+    /** Empties the cache, and records that changes up to {@code revision} must be read from disk. */
     void forget(long revision) {
         batches.clear();
         bytes = 0;
         floor = revision + 1;
     }
 
-    /** Tells if everything from a revision on is here. */
+    /** Returns whether the cache has all watched changes at and after a revision. */
     boolean reachBackTo(long revision) {
         return revision >= floor;
     }

@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watchers of one hearer, by their numbers, and what was asked for and not done yet, since the hearer could take no
- * answer.
+ * The watchers of one listener, by ID, and the requests that are queued while the listener is not ready.
  *
- * <p><b>Threads:</b> what {@link WatchStream} promises, any; all else and all state, the worker of the watches.
+ * <p><b>Threads:</b> any thread may call the methods of {@link WatchStream}. Everything else runs on the watch worker
+ * thread.
  */
 final class Stream implements WatchStream {
     private static final Logger LOG = LoggerFactory.getLogger(Stream.class);
@@ -51,7 +51,7 @@ final class Stream implements WatchStream {
     private long rightsRevision;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** {@code progressNanos} lie between two reports on progress. */
+    /** Creates an empty stream. {@code progressNanos} is the interval between progress notifications. */
     Stream(WatchLoop loop, WatchListener listener, WatchRights rights, long progressNanos, Counters counters) {
         this.loop = loop;
         this.listener = listener;
@@ -124,7 +124,8 @@ final class Stream implements WatchStream {
     private void goOn() {
         waits = false;
         answerRequests();
-        stalled.removeIf(watcher -> watcher.state() == Watcher.State.ENDED); // Their keys are no longer accounted for.
+        // Drop ended watchers, whose memory no limit counts.
+        stalled.removeIf(watcher -> watcher.state() == Watcher.State.ENDED);
 
         if (!stalled.isEmpty() && isReady()) {
             List<Watcher> waiting = new ArrayList<>(stalled);
@@ -165,7 +166,7 @@ final class Stream implements WatchStream {
         watchers.put(id, watcher);
         loop.rightsCheck().add(this);
         counters().addWatchers(1);
-        StoreState now = loop.state(); // the applier knows of the group, so what is newer will be handed over
+        StoreState now = loop.state(); // Read after the group is registered, so that no later change is missed.
         newestSent = Math.max(newestSent, now.revision());
         tell(hearer -> hearer.created(id, now.revision()));
         watcher.moveTo(spec.from() == 0 ? now.revision() + 1 : spec.from(), 0);
@@ -211,12 +212,12 @@ final class Stream implements WatchStream {
     private void tellProgress() {
         long revision = loop.tellNews();
         if (!isReady()) {
-            requests.addFirst(this::tellProgress); // the news were all that the hearer could take
+            requests.addFirst(this::tellProgress); // The events filled the listener; retry when it is ready.
         } else if (isInSync(revision)) {
             if (revision >= newestSent) {
                 tell(hearer -> hearer.progress(WatchListener.NO_WATCH, revision));
             } else {
-                pendingProgress.add(newestSent); // read from a view whose changes the applier is still handing over
+                pendingProgress.add(newestSent); // The client has seen a revision that the applier is still queuing.
             }
         }
     }
@@ -246,10 +247,10 @@ final class Stream implements WatchStream {
     }
 
     /**
-     * Reports progress if that answers a pending request.
+     * Sends a progress notification if it satisfies a pending request.
      *
-     * @param revision live watchers have received everything up to it
-     * @return whether to try again later; not while the stream has no watchers or waits for {@link #resume}
+     * @param revision the revision up to which live watchers have received all events
+     * @return whether to try again later; false while the stream has no watchers or waits for {@link #resume}
      */
     boolean answerPendingProgress(long revision) {
         if (watchers.isEmpty() || !isReady()) {
@@ -280,7 +281,7 @@ final class Stream implements WatchStream {
         scheduleProgress();
     }
 
-    /** Tells if the hearer can take more now. */
+    /** Returns whether the listener accepts another message. If not, pauses the stream until {@link #resume}. */
     boolean isReady() {
         if (waits || closed.get()) {
             return false;
@@ -297,7 +298,7 @@ final class Stream implements WatchStream {
         return rights;
     }
 
-    /** A watcher waits for the hearer. */
+    /** Suspends a watcher until the listener is ready again. */
     void stall(Watcher watcher) {
         watcher.become(Watcher.State.STALLED);
         stalled.add(watcher);
@@ -315,8 +316,8 @@ final class Stream implements WatchStream {
     }
 
     /**
-     * Ends the watchers that are not allowed any more. They hear nothing from here on, but leave their groups later: others
-     * of these are being told.
+     * Cancels the watchers that have lost their permission. They receive no further events, but leave their groups
+     * later, because a delivery may be iterating over those groups.
      */
     void checkRights() {
         long revision = rights.revision();
@@ -336,7 +337,7 @@ final class Stream implements WatchStream {
         }
     }
 
-    /** What a watcher should hear of next was compacted. */
+    /** Cancels a watcher whose next revision was compacted, as soon as the listener can be notified. */
     void overtaken(Watcher watcher, long compactedRevision) {
         if (isReady()) {
             watchers.remove(watcher.id);
@@ -349,7 +350,7 @@ final class Stream implements WatchStream {
         }
     }
 
-    /** A hearer that fails ends its own stream and no other. */
+    /** Calls the listener. If it throws, only this stream is aborted. */
     private void tell(Consumer<WatchListener> message) {
         if (closed.get()) {
             return;
@@ -372,7 +373,7 @@ final class Stream implements WatchStream {
         }
     }
 
-    /** Removes the watchers in steps: others need not wait for many of them. */
+    /** Removes the watchers of a closed stream in batches, so that other streams are not delayed. */
     private void removeSome() {
         loop.rightsCheck().remove(this);
         requests.clear();

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Tells watchers what happens to their keys. Most are live: they hear of a change when the applier hands it over. Those
- * who lag behind, since they begin in the past or their stream could take no more, are a place in the history and nothing
- * else until they are told on: from the latest changes in memory if these reach back to it, else from disk.
+ * Delivers events to watchers. Live watchers receive each change when the applier queues it. A watcher that starts in
+ * the past or has a slow client keeps only its position in the history. It catches up from the cache of recent changes
+ * if possible, and otherwise from disk.
  *
- * <p><b>Threads:</b> the worker of the watches.
+ * <p><b>Threads:</b> the watch worker thread only.
  */
 final class WatchLoop {
     /** The interval for counting messages to large groups of watchers. Batched events are sent at its end. */
@@ -55,17 +55,17 @@ final class WatchLoop {
         return feed.index();
     }
 
-    /** Gives back what is held; called when the worker is closed. */
+    /** Releases the retained views. Call it after the worker is closed. */
     void close() {
         backlog.close();
     }
 
-    /** The newest state that can be read. */
+    /** Returns the revisions of the store's latest published view. */
     StoreState state() {
         return feed.state();
     }
 
-    /** Tells the live watchers everything that was handed over. Returns the revision that they know then. */
+    /** Delivers all queued changes to the live watchers, and returns the revision up to which they are now current. */
     long tellNews() {
         assert worker.isCurrent();
         feed.awoken();
@@ -81,8 +81,7 @@ final class WatchLoop {
         }
         tellLive();
         backlog.serve();
-        // A commit after the first read counts only if its batch was taken: reading the feed again would run ahead of
-        // events.
+        // Do not read the feed's revision again: it may include a commit whose events have not been delivered yet.
         return Math.max(handled, taken);
     }
 
@@ -113,7 +112,7 @@ final class WatchLoop {
             backlog.follow(batch);
             return;
         }
-        tellLive(); // of what came before
+        tellLive(); // Deliver earlier batches first, to keep events in order.
         if (changes == null) {
             index().forEach(group -> fallBehind(group, batch));
         } else {
@@ -123,11 +122,14 @@ final class WatchLoop {
         backlog.keep(batch);
     }
 
-    /** Returns false if too much would have to be read while everybody waits. */
+    /**
+     * Loads the previous versions that watchers need for a batch. Returns false if that would block the worker for too
+     * long.
+     */
     private boolean readPrevious(Batch batch, List<WatchedChange> changes) {
         View view = batch.view();
         if (view == null) {
-            return true; // whoever wants previous versions came behind this batch
+            return true; // Any watcher that needs previous versions was created after this batch.
         }
         PreviousVersions previous = new PreviousVersions(view, limits);
         boolean[] isTooMuch = new boolean[1];
@@ -183,12 +185,12 @@ final class WatchLoop {
         tellNews();
     }
 
-    /** Nobody needs the views any more that came with what was taken. */
+    /** Notifies the feed that no watcher needs the views of the processed batches any more. */
     void caughtUp() {
         feed.caughtUp(taken);
     }
 
-    /** The live watchers of a group read from disk what is not in a batch. */
+    /** Switches a group's live watchers to catching up from disk, for a batch that cannot be delivered from memory. */
     private void fallBehind(Group group, Batch batch) {
         group.forEach(watcher -> {
             if (watcher.state() == Watcher.State.LIVE && watcher.main() <= batch.last()) {
@@ -198,7 +200,10 @@ final class WatchLoop {
         });
     }
 
-    /** The group of all who want the same: from here on the applier hands over what they want. */
+    /**
+     * Returns the group for a range and its options, and registers it if it is new. The applier queues its changes from
+     * then on.
+     */
     Group group(WatchSpec spec) {
         Group wanted = new Group(spec);
         Group known = index().find(wanted);
@@ -210,7 +215,7 @@ final class WatchLoop {
         return wanted;
     }
 
-    /** Who is told of some of these keys, save the server itself. */
+    /** Lists the client watchers that overlap a range. The server's own watchers are excluded. */
     List<WatcherStatus> watching(KeyRange range, int most) {
         List<WatcherStatus> found = new ArrayList<>();
         index().forEach(group -> {
@@ -226,14 +231,17 @@ final class WatchLoop {
         return found;
     }
 
-    /** Live ones have heard of all that there is, though nobody has told them how little that was. */
+    /**
+     * Returns the revision up to which a watcher has all events. A live watcher is current, even though its stored
+     * position does not advance.
+     */
     private long told(Watcher watcher) {
         return watcher.state() == Watcher.State.LIVE
                 ? Math.max(watcher.main() - 1, state().revision())
                 : watcher.main() - 1;
     }
 
-    /** A watcher has ended. */
+    /** Ends a watcher, and removes its group from the index if that is now empty. */
     void remove(Watcher watcher) {
         watcher.become(Watcher.State.ENDED);
         watcher.stream.counters().addWatchers(-1);
@@ -248,14 +256,17 @@ final class WatchLoop {
         }
     }
 
-    /** What a watcher should hear of next was compacted. */
+    /** Cancels a watcher whose next revision was compacted, unless it has already ended. */
     void overtaken(Watcher watcher, long compactedRevision) {
         if (watcher.state() != Watcher.State.ENDED) {
             watcher.stream.overtaken(watcher, compactedRevision);
         }
     }
 
-    /** Their clients may know writes that were lost, or derive indexes from a revision that is too low now. */
+    /**
+     * Cancels the watchers that predate a revision skip, because their clients may have seen lost writes or derived
+     * indexes from an outdated revision.
+     */
     void endWatchersBeforeSkip() {
         long last = state().skipped().last();
         List<Watcher> watchers = new ArrayList<>();
@@ -263,7 +274,7 @@ final class WatchLoop {
         watchers.stream().filter(watcher -> watcher.main() <= last).forEach(watcher -> overtaken(watcher, last + 1));
     }
 
-    /** Goes on with watchers from their places. */
+    /** Resumes watchers from their positions, using the cache of recent changes if possible and the disk otherwise. */
     void goOn(List<Watcher> watchers) {
         List<Watcher> near = new ArrayList<>();
         long first = Long.MAX_VALUE;
@@ -284,7 +295,7 @@ final class WatchLoop {
         backlog.serve();
     }
 
-    /** Tells watchers those of some changes that they want and do not know. Returns the ones who took it all. */
+    /** Sends each watcher the matching changes that it has not received. Returns the watchers that did not stall. */
     List<Watcher> tell(List<Watcher> watchers, List<WatchedChange> changes, Extent extent) {
         List<Group> groups = new ArrayList<>();
         for (Watcher watcher : watchers) {

@@ -4,9 +4,9 @@ import io.fairlead.kv.mvcc.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that somebody watches, with its place among those of its revision.
+ * A change of a watched key, with its sub-revision.
  *
- * <p><b>Threads:</b> handed from one to the next; only the one that has it may set the previous version.
+ * <p><b>Threads:</b> passed between threads; only the current owner may set the previous version.
  */
 final class WatchedChange {
     private static final long OVERHEAD_BYTES = 150;
@@ -36,12 +36,12 @@ final class WatchedChange {
         return sub;
     }
 
-    /** Tells if there was a version that nobody has read yet. */
+    /** Returns whether the key had a previous version that has not been loaded yet. */
     boolean lacksPrevious() {
         return change.endedMain() != 0 && previous == null;
     }
 
-    /** The serialized version that the change ended; null if there was none or nobody could read it. */
+    /** Returns the key's serialized previous version, or null if there was none or it is not loaded. */
     byte @Nullable [] previous() {
         return previous;
     }
@@ -50,7 +50,7 @@ final class WatchedChange {
         previous = keyValue;
     }
 
-    /** How much memory it takes, about. */
+    /** Returns the approximate memory size of this change. */
     long bytes() {
         byte[] ended = previous;
         long bytes = OVERHEAD_BYTES + change.key().length;

@@ -3,20 +3,20 @@ package io.fairlead.kv.watch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watcher: how far it was told.
+ * One watcher and its position in the history.
  *
- * <p><b>Threads:</b> the worker of the watches.
+ * <p><b>Threads:</b> the watch worker thread only.
  */
 final class Watcher {
-    /** Where the next change comes from. */
+    /** The delivery state of a watcher, which determines the source of its next event. */
     enum State {
-        /** From the applier, when it is made. */
+        /** The watcher is up to date, and receives changes as they are applied. */
         LIVE,
-        /** From disk, where it stands already. */
+        /** The watcher is catching up from disk. */
         BEHIND,
-        /** From nowhere until the stream can take more. */
+        /** The watcher is suspended until its stream accepts messages again. */
         STALLED,
-        /** There is no next one. */
+        /** The watcher is canceled, and receives no further events. */
         ENDED
     }
 
@@ -30,7 +30,7 @@ final class Watcher {
 
     @Nullable Watcher next;
 
-    /** The compacted revision to report when its stream is ready again; 0 if there is none. */
+    /** The compacted revision to report when the watcher's stream is ready again; 0 if there is none. */
     long overtakenAt;
 
     private State state = State.LIVE;
@@ -63,17 +63,17 @@ final class Watcher {
         return state == State.BEHIND || state == State.STALLED;
     }
 
-    /** The first revision of which it has not been told everything. */
+    /** Returns the revision from which delivery continues. It does not advance while the watcher is live. */
     long main() {
         return main;
     }
 
-    /** The first change of that revision that it has not been told of. */
+    /** Returns the sub-revision from which delivery continues. */
     int sub() {
         return sub;
     }
 
-    /** It has been told of everything before this place. */
+    /** Records that the watcher has received all events before this position. The position never moves back. */
     void moveTo(long newMain, int newSub) {
         if (newMain > main || (newMain == main && newSub > sub)) {
             main = newMain;
@@ -85,13 +85,16 @@ final class Watcher {
         return change.revision() < main || (change.revision() == main && change.sub() < sub);
     }
 
-    /** It was made for a revision that the store had not reached. */
+    /** Marks a watcher whose start revision the store has not reached yet. */
     void awaitFuture() {
         future = true;
         stream.setLagging(this, true);
     }
 
-    /** Tells if it has been told of everything up to a revision, and is told of what comes next. */
+    /**
+     * Returns whether the watcher is live and current at {@code revision}. Ends its wait for a future start revision
+     * once that is reached.
+     */
     boolean isInSync(long revision) {
         if (future && main <= revision + 1) {
             future = false;
@@ -99,12 +102,12 @@ final class Watcher {
         return state == State.LIVE && !future;
     }
 
-    /** Notes that it was told something. */
+    /** Records that the watcher received events, so that it needs no periodic progress notification. */
     void setTold() {
         told = true;
     }
 
-    /** Tells if it was told something since this was asked before. */
+    /** Returns whether the watcher has received events since the last call. */
     boolean takeTold() {
         boolean was = told;
         told = false;

@@ -78,7 +78,7 @@ public final class Watches implements AutoCloseable {
         if (now == null) {
             throw new IllegalStateException("cannot open a watch stream before start() is called");
         }
-        // Not all at once: streams that began together report at times of their own.
+        // Add jitter, so that streams that were opened together do not all report progress at the same time.
         long spread = now.progressNanos / 10 * (opened.getAndIncrement() * 7 % 100) / 100;
         return new Stream(now.loop, listener, rights, now.progressNanos + spread, counters);
     }

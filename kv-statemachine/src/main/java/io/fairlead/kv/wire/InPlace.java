@@ -5,11 +5,14 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 
-/** Reads messages without a copy of their fields of bytes. Whoever keeps such a field keeps all that it was read from. */
+/**
+ * Parses protobuf messages without copying their bytes fields. A reference to such a field keeps the whole input in
+ * memory.
+ */
 public final class InPlace {
     private InPlace() {}
 
-    /** As {@link Parser#parseFrom(ByteString)}. */
+    /** Parses a message like {@link Parser#parseFrom(ByteString)}, but its bytes fields share the input's memory. */
     public static <M> M parse(Parser<M> parser, ByteString bytes) throws InvalidProtocolBufferException {
         CodedInputStream in = bytes.newCodedInput();
         in.enableAliasing(true);

@@ -1,9 +1,9 @@
 package io.fairlead.kv.wire;
 
 /**
- * Walks over the fields of a protobuf message in an array.
+ * Iterates over the fields of a protobuf message in an array.
  *
- * <p><b>Threads:</b> one at a time. <b>Failure:</b> {@link MalformedMessageException} where the bytes are no message.
+ * <p><b>Threads:</b> one at a time. <b>Failure:</b> throws {@link MalformedMessageException} on invalid input.
  */
 public final class ProtoReader {
     private static final int VARINT = 0;
@@ -20,7 +20,7 @@ public final class ProtoReader {
     private int offset;
     private int length;
 
-    /** Starts over, at the first field of a message. */
+    /** Positions the reader before the first field of a message. */
     public void reset(byte[] source, int from, int messageLength) {
         bytes = source;
         position = from;
@@ -58,32 +58,32 @@ public final class ProtoReader {
         return true;
     }
 
-    /** The number of the present field, or -1 if its type is neither integer nor bytes. */
+    /** Returns the current field's number, or -1 if the field is neither a varint nor length-delimited. */
     public int field() {
         return wireType == VARINT || wireType == LENGTH_DELIMITED ? field : -1;
     }
 
-    /** The present field's value; 0 if it is no integer. */
+    /** Returns the current field's value, or 0 if the field is not a varint. */
     public long int64() {
         return wireType == VARINT ? number : 0;
     }
 
-    /** The present field's value. */
+    /** Returns the current field's value as a boolean. */
     public boolean bool() {
         return int64() != 0;
     }
 
-    /** Where the present field's bytes start. */
+    /** Returns the array offset of the current field's contents. */
     public int offset() {
         return offset;
     }
 
-    /** How many bytes the present field has; 0 if it is an integer. */
+    /** Returns the length of the current field's contents, or 0 if the field is not length-delimited. */
     public int length() {
         return wireType == LENGTH_DELIMITED ? length : 0;
     }
 
-    /** Where the next field starts. */
+    /** Returns the array offset of the next field. */
     public int position() {
         return position;
     }

@@ -4,19 +4,19 @@ import com.google.protobuf.ByteString;
 import java.util.Arrays;
 
 /**
- * Appends protobuf fields to a growing array, in the canonical form: ascending fields, defaults left out, shortest
- * varints. What it writes is equal, byte for byte, to what generated code writes.
+ * Appends protobuf fields to a growing array, omitting default values and using the shortest varints. If fields are
+ * written in ascending order, the output is identical to that of generated code.
  *
  * <p><b>Threads:</b> one at a time.
  *
- * <p><b>Memory:</b> one that is told how much it may hold gives all of it up when it would have to hold more, and takes
- * nothing from there on: nobody needs half of a message.
+ * <p><b>Memory:</b> a writer that exceeds its size limit discards its contents and ignores further writes, because a
+ * partial message is useless.
  */
 public final class ProtoWriter {
     private static final int VARINT = 0;
     private static final int LENGTH_DELIMITED = 2;
 
-    /** The longest array that there can be. */
+    /** The maximum size of a Java array. */
     private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
 
     private static final int KEPT_BYTES = 1 << 20;
@@ -27,23 +27,22 @@ public final class ProtoWriter {
     private int maxBytes;
     private boolean overflowed;
 
-    /** Starts empty. */
+    /** Creates a writer with an initial capacity and no size limit. */
     public ProtoWriter(int capacity) {
         this(capacity, MAX_BYTES);
     }
 
-    /** Starts empty, and holds no more than {@code maxBytes}. */
+    /** Creates a writer that overflows if it would have to grow beyond {@code maxBytes}. */
     public ProtoWriter(int capacity, int maxBytes) {
         buffer = new byte[capacity];
         this.maxBytes = maxBytes;
     }
 
-    /** Tells if more was written than this may hold, so that nothing is left. */
+    /** Returns whether the size limit was exceeded, in which case the contents were discarded. */
     public boolean hasOverflowed() {
         return overflowed;
     }
 
-    /** How much this may hold. */
     public int maxBytes() {
         return maxBytes;
     }
@@ -53,12 +52,14 @@ public final class ProtoWriter {
         return size;
     }
 
-    /** The bytes written so far are the first {@link #size} of this array, until the next write. */
+    /**
+     * Returns the internal buffer, whose first {@link #size} bytes are the output. It is valid until the next write.
+     */
     public byte[] array() {
         return buffer;
     }
 
-    /** Forgets everything, and keeps the array unless it has become huge. From here on it holds up to {@code newMaxBytes}. */
+    /** Empties the writer and sets a new size limit. The buffer is reused unless it has grown very large. */
     public void clear(int newMaxBytes) {
         if (buffer.length > KEPT_BYTES) {
             buffer = NOTHING;
@@ -73,12 +74,15 @@ public final class ProtoWriter {
         return Arrays.copyOf(buffer, size);
     }
 
-    /** What was written, without a copy if it is as long as was foreseen. Nothing is written behind this. */
+    /** Returns the output, without a copy if it fills the buffer exactly. The writer must not be used afterwards. */
     public byte[] finish() {
         return size == buffer.length ? buffer : toByteArray();
     }
 
-    /** Makes room for so many more bytes: if it was empty and they are all, {@link #finish} needs no copy. */
+    /**
+     * Reserves capacity for additional bytes. Reserving the exact size in an empty writer lets {@link #finish} avoid a
+     * copy.
+     */
     public void reserve(int more) {
         if ((long) size + more <= maxBytes) {
             ensure(more);
@@ -121,7 +125,7 @@ public final class ProtoWriter {
         }
     }
 
-    /** Writes an embedded message, also an empty one. */
+    /** Writes an embedded message, even if it is empty. */
     public void message(int field, byte[] source, int offset, int length) {
         header(field, length);
         raw(source, offset, length);
@@ -135,7 +139,7 @@ public final class ProtoWriter {
         }
     }
 
-    /** Writes bytes as they are. */
+    /** Appends bytes without a tag or length. */
     public void raw(byte[] source, int offset, int length) {
         if (ensure(length)) {
             System.arraycopy(source, offset, buffer, size, length);
@@ -143,7 +147,7 @@ public final class ProtoWriter {
         }
     }
 
-    /** Writes all that another one has written; what it could not hold, this cannot either. */
+    /** Appends the output of another writer. If that writer has overflowed, this one overflows too. */
     public void raw(ProtoWriter other) {
         if (other.overflowed) {
             overflow();
@@ -184,7 +188,7 @@ public final class ProtoWriter {
         buffer[size++] = (byte) rest;
     }
 
-    /** For any tag and number, so that nobody has to count their bytes. */
+    /** Returns whether the largest possible tag and varint fit, so that their exact size need not be computed. */
     private boolean hasRoomForNumber() {
         return buffer.length - size >= 15;
     }
@@ -203,7 +207,7 @@ public final class ProtoWriter {
         return true;
     }
 
-    /** Says that what there would be to write is more than this may hold. */
+    /** Marks the output as too large, and discards it. */
     public void overflow() {
         overflowed = true;
         size = 0;

@@ -1,7 +1,7 @@
 /**
- * Reads and writes the few protobuf messages of the hot path without objects in between. Internal.
+ * Reads and writes the protobuf messages of the hot path without intermediate objects. Internal.
  *
- * <p>Writers and readers belong to whoever made them.
+ * <p>Readers and writers are not thread-safe.
  */
 @NullMarked
 package io.fairlead.kv.wire;
