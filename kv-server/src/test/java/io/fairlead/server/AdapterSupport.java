@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
-/** What the tests of all doors do. */
+/** Helpers shared by the tests of all protocol adapters. */
 public final class AdapterSupport {
     private AdapterSupport() {}
 
-    /** Waits until something holds. */
+    /** Retries an assertion until it passes, for up to 90 seconds. */
     public static void eventually(ThrowingRunnable assertion) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
@@ -29,12 +29,12 @@ public final class AdapterSupport {
                 .untilAsserted(assertion);
     }
 
-    /** Asks a member. */
+    /** Returns an HTTP client for the member. */
     public static HttpTester http(EmbeddedMember member) {
         return new HttpTester(member.endpoint().getPort());
     }
 
-    /** The member that leads, when one does. */
+    /** Waits until the cluster has a leader, and returns it. */
     public static EmbeddedMember leader(EmbeddedKv kv) {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
@@ -55,7 +55,7 @@ public final class AdapterSupport {
         leader.kill();
     }
 
-    /** A member that runs, and is not this one. */
+    /** Returns a running member other than the given one. */
     public static EmbeddedMember other(EmbeddedKv kv, EmbeddedMember not) {
         return kv.members().stream()
                 .filter(member -> member != not && member.isRunning())
@@ -63,7 +63,7 @@ public final class AdapterSupport {
                 .orElseThrow();
     }
 
-    /** Registers an instance that needs no heartbeats, through the registry's own API. */
+    /** Registers an instance that needs no heartbeats, through the native registry API. */
     public static void register(HttpTester http, String service, String id, String fields) {
         Answer answer = http.send(
                 "PUT",
@@ -72,12 +72,15 @@ public final class AdapterSupport {
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
     }
 
-    /** The hosts of a service, as the registry's own API has them. */
+    /** Returns the hosts of a service's instances, read through the native registry API. */
     public static List<String> hosts(HttpTester http, String service) {
         return http.send("GET", "/registry/v1/services/" + service).json().findValuesAsText("host");
     }
 
-    /** From now on there are the users root and app, whose passwords are their names; app may read and write below some prefixes. */
+    /**
+     * Enables authentication with the users "root" and "app", whose passwords equal their names. The user "app" may
+     * read and write keys with the given prefixes.
+     */
     public static void enableUsers(HttpTester http, String... prefixes) {
         http.send("POST", "/v3/auth/role/add", "{\"name\":\"app\"}");
         for (String name : List.of("root", "app")) {
@@ -97,7 +100,7 @@ public final class AdapterSupport {
         assertThat(http.send("POST", "/v3/auth/enable", "{}").status()).isEqualTo(200);
     }
 
-    /** The token of a user whose password is its name. */
+    /** Authenticates a user whose password equals the user name, and returns the token. */
     public static String token(HttpTester http, String user) {
         return http.send("POST", "/v3/auth/authenticate", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(user, user))
                 .json()
@@ -105,7 +108,7 @@ public final class AdapterSupport {
                 .asText();
     }
 
-    /** One of root, from a member whose tokens last a second behind their last use. */
+    /** Returns an expired token of the root user. The member's tokens must expire one second after their last use. */
     public static String expiredToken(HttpTester http) {
         String token = token(http, "root");
         Awaitility.await()

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What holds for every route there is, and for those that are added later. */
+/** Checks rules that apply to all HTTP routes. New routes are covered automatically. */
 class AllRoutesTest {
     private static final String DESCRIPTION = "/registry/v1/openapi.json";
 
-    /** Bodies that mean something, by the end of the route; for all others an empty object. */
+    /** Valid request bodies, keyed by route suffix. All other routes get an empty JSON object. */
     private static final Map<String, String> BODIES = Map.of(
             "/v1/agent/service/register",
             "{\"Name\":\"x\"}",
@@ -45,18 +45,18 @@ class AllRoutesTest {
             "{\"instance\":{\"instanceId\":\"x\",\"app\":\"X\",\"hostName\":\"x\",\"ipAddr\":\"10.0.0.1\","
                     + "\"dataCenterInfo\":{\"@class\":\"x\",\"name\":\"MyOwn\"}}}");
 
-    /** What everybody may ask. */
+    /** The suffixes of the routes that require no authentication. */
     private static final List<String> OPEN_TO_ALL = List.of(
             DESCRIPTION,
-            "/liveness", // probes have no password
-            "/readiness", // nor have these
-            "/ns/operator/metrics", // whether this member is up, which clients of Nacos ask before they sign in
+            "/liveness", // Liveness probes have no credentials.
+            "/readiness", // Readiness probes have no credentials.
+            "/ns/operator/metrics", // Nacos clients check the server's health here before they authenticate.
             "/actuator/health",
             "/v1/cs/health",
             "/admin/core/state",
-            "/console/server/state", // which Nacos it stands in for
-            "/asg/{name}/status", // says that there are no scaling groups
-            "/peerreplication/batch"); // each of its parts has an answer of its own
+            "/console/server/state", // Reports only the emulated Nacos version.
+            "/asg/{name}/status", // Reports only that auto scaling groups do not exist.
+            "/peerreplication/batch"); // Each item of the batch is authorized separately.
 
     @Test
     void the_description_has_every_route_and_no_other() throws IOException {
@@ -108,7 +108,7 @@ class AllRoutesTest {
 
     /** {@link TeamRoutesTest} covers the callers who have valid credentials or an anonymous role. */
     @ParameterizedTest
-    @ValueSource(strings = {"nobody", "expired"})
+    @ValueSource(strings = {"missing", "expired"})
     void no_route_forgets_to_ask_who_it_is(String who) throws IOException {
         try (TestMember member = new TestMember(
                 "--enable-v2",
@@ -118,13 +118,14 @@ class AllRoutesTest {
             http.send("PUT", "/registry/v1/services/x/instances/x", "{\"host\":\"10.0.0.1\"}");
             http.send("PUT", "/config/v1/documents/x", "x");
             AdapterSupport.enableUsers(http);
-            String[] headers = who.equals("nobody")
+            String[] headers = who.equals("missing")
                     ? new String[0]
                     : new String[] {"Authorization", AdapterSupport.expiredToken(http)};
             SoftAssertions softly = new SoftAssertions();
             for (Route route : member.routes().all()) {
                 String name = route.method() + " " + route.template();
-                boolean isConsole = route.template().matches("/(ui.*)?"); // its files say nothing about the cluster
+                // The console's static files contain no cluster data.
+                boolean isConsole = route.template().matches("/(ui.*)?");
                 if (isConsole || OPEN_TO_ALL.stream().anyMatch(route.template()::endsWith)) {
                     continue;
                 }
@@ -145,7 +146,7 @@ class AllRoutesTest {
                 Answer answer = http.send(route.method(), path, body, headers);
                 List<Integer> nameless = route.template().matches("/(v1|nacos|v2/(cs|ns|core|console)|v3)/.*")
                         ? List.of(401, 403)
-                        : List.of(401); // Consul and Nacos say 403
+                        : List.of(401); // The Consul and Nacos APIs respond with 403.
                 softly.assertThat(answer.status())
                         .as(name + " " + answer.body())
                         .isIn(nameless);

@@ -20,19 +20,19 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.Arrays;
 import java.util.List;
 
-/** The layers of docs/architecture.md. */
+/** Enforces the layering that docs/architecture.md describes. */
 @AnalyzeClasses(packages = "io.fairlead.server", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "io.fairlead.server";
 
-    /** The exported package has classes at the top and at the bottom. */
+    /** The classes of the root package that belong to the top layer. Its other classes belong to the bottom layer. */
     private static final DescribedPredicate<JavaClass> ENTRY_POINTS = belongToAnyOf(
             Main.class, Etcd.class, Server.class, ServerProcess.class, Settings.class, RestoredCluster.class);
 
     private static final DescribedPredicate<JavaClass> ERRORS_AND_VERSION =
             belongToAnyOf(StartException.class, StoreDiffersException.class, Remedy.class, Version.class);
 
-    /** From the top down. A class belongs to the first layer that matches. */
+    /** The layers, from top to bottom. A class belongs to the first layer that matches. */
     private static final List<DescribedPredicate<JavaClass>> LAYERS = List.of(
             in("embedded").or(ENTRY_POINTS),
             in("bootstrap"),

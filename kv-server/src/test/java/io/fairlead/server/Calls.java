@@ -17,7 +17,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
-/** gRPC calls of methods for which no client library here has code. */
+/** A generic gRPC client that calls methods by name, without generated stubs. */
 public final class Calls implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -33,7 +33,7 @@ public final class Calls implements AutoCloseable {
         this("127.0.0.1:" + port);
     }
 
-    /** Calls of the server at {@code host:port}. */
+    /** Creates a client for the server at {@code host:port}. */
     public Calls(String address) {
         ManagedChannel opened = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
                 .build();
@@ -41,7 +41,7 @@ public final class Calls implements AutoCloseable {
         close = opened::shutdownNow;
     }
 
-    /** The same calls, made by whoever has a token. */
+    /** Returns a client on the same channel that sends the given auth token with every call. */
     public Calls withToken(String token) {
         Metadata metadata = new Metadata();
         metadata.put(TOKEN, token);
@@ -63,20 +63,20 @@ public final class Calls implements AutoCloseable {
         return CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS).withMaxInboundMessageSize(64 << 20);
     }
 
-    /** One answer; {@code response} is any message of its kind. */
+    /** Makes a blocking unary call. The {@code response} argument is any instance of the response type. */
     public <Q extends Message, A extends Message> A call(String name, Q request, A response) {
         return ClientCalls.blockingUnaryCall(
                 channel, method(name, MethodDescriptor.MethodType.UNARY, request, response), options(), request);
     }
 
-    /** One answer, for which nobody waits here. */
+    /** Starts a unary call without waiting for its response. */
     public <Q extends Message, A extends Message> ListenableFuture<A> begin(String name, Q request, A response) {
         return ClientCalls.futureUnaryCall(
                 channel.newCall(method(name, MethodDescriptor.MethodType.UNARY, request, response), options()),
                 request);
     }
 
-    /** Any number of answers, which are fetched as they are looked at. */
+    /** Makes a server-streaming call. The iterator fetches responses on demand. */
     public <Q extends Message, A extends Message> Iterator<A> stream(String name, Q request, A response) {
         return ClientCalls.blockingServerStreamingCall(
                 channel,
@@ -85,7 +85,7 @@ public final class Calls implements AutoCloseable {
                 request);
     }
 
-    /** Any number of requests and answers. */
+    /** Starts a bidirectional streaming call that delivers its responses to an observer. */
     public <Q extends Message, A extends Message> StreamObserver<Q> talk(
             String name, Q request, A response, StreamObserver<A> answers) {
         return ClientCalls.asyncBidiStreamingCall(
@@ -93,7 +93,7 @@ public final class Calls implements AutoCloseable {
                 answers);
     }
 
-    /** Any number of requests and answers, read message by message. */
+    /** Starts a bidirectional streaming call whose responses the test reads one at a time. */
     public <Q extends Message, A extends Message> TestMember.Stream<Q, A> open(String name, Q request, A response) {
         return new TestMember.Stream<>(channel.newCall(
                 method(name, MethodDescriptor.MethodType.BIDI_STREAMING, request, response), options()));

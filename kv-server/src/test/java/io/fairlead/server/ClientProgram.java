@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 
-/** A client in a process of its own, whose lines are read as they come. */
+/** Runs a client program in a separate process and collects its output lines. */
 public final class ClientProgram implements AutoCloseable {
     private final List<String> command;
     private final Process process;
@@ -26,7 +26,7 @@ public final class ClientProgram implements AutoCloseable {
         reader.start();
     }
 
-    /** Whether a program is there and ends well. */
+    /** Runs a command, and returns whether it is installed and exits with status 0. */
     public static boolean works(Map<String, String> environment, List<String> command) throws InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
@@ -50,7 +50,7 @@ public final class ClientProgram implements AutoCloseable {
         return lines;
     }
 
-    /** Waits until these lines stand one after the other in what it printed. */
+    /** Waits until the program has printed the given lines consecutively. */
     public void awaitLines(String... expected) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
@@ -59,7 +59,7 @@ public final class ClientProgram implements AutoCloseable {
                         () -> assertThat(lines).as("%s, %s", command, process).containsSequence(expected));
     }
 
-    /** Asks it to end. */
+    /** Asks the process to terminate gracefully. */
     public void stop() {
         process.destroy();
     }

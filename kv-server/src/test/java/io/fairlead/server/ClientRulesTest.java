@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A member that was told who may ask it what, and where. */
+/** Tests the options that restrict client access: separate ports, CORS, the host whitelist and the JSON gateway. */
 class ClientRulesTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final int METRICS_PORT = FreePort.next();

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests that reach a member between the end of its Raft group and the end of its process. */
+/** Tests requests that reach a member after its Raft group has stopped, but before its process exits. */
 class ClosedStoreTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

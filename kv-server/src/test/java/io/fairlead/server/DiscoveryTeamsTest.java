@@ -33,7 +33,10 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Two teams, a reader and anonymous callers share the registry through the native API, Eureka, xDS and DNS. */
+/**
+ * Tests registry permissions through the native API, Eureka, xDS and DNS, for two teams, a read-only user and anonymous
+ * callers.
+ */
 @Tag("extended")
 @Timeout(120)
 class DiscoveryTeamsTest {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/** A real etcd, a cluster of its own, and what etcdctl does with its files. */
+/** Runs a real etcd as a single-member cluster, and provides helpers for running etcdctl. */
 public final class EtcdProcess implements AutoCloseable {
     private static final String NAME = "n0";
 
@@ -20,12 +20,12 @@ public final class EtcdProcess implements AutoCloseable {
     private final Process process;
     private final Calls calls;
 
-    /** Starts one on a new data directory; what it logs is beside that. */
+    /** Starts etcd with a new data directory. Its log file is created next to that directory. */
     public EtcdProcess(Path data) throws IOException {
         this(data, "http://127.0.0.1:" + FreePort.next());
     }
 
-    /** Starts one on a data directory, which may be restored or new. */
+    /** Starts etcd with a new or restored data directory and the given peer URL. */
     public EtcdProcess(Path data, String peerUrl) throws IOException {
         List<String> command = List.of(
                 "etcd",
@@ -52,13 +52,13 @@ public final class EtcdProcess implements AutoCloseable {
                         != 0);
     }
 
-    /** Whether there is an etcd here, and its etcdctl. */
+    /** Returns whether etcd and etcdctl are installed. */
     public static boolean isInstalled() throws InterruptedException {
         return ClientProgram.works(Map.of(), List.of("etcd", "--version"))
                 && ClientProgram.works(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version"));
     }
 
-    /** Makes a data directory out of a snapshot. */
+    /** Restores a snapshot into a new etcd data directory. */
     public static void restore(Path snapshot, Path data, String peerUrl) throws Exception {
         etcdctl(
                 "snapshot",
@@ -70,7 +70,7 @@ public final class EtcdProcess implements AutoCloseable {
                 "--initial-cluster=" + NAME + "=" + peerUrl);
     }
 
-    /** What etcdctl prints; it must end well. */
+    /** Runs etcdctl and returns its output. Fails the test unless it exits with status 0. */
     public static String etcdctl(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("etcdctl"));
         command.addAll(List.of(arguments));
@@ -90,7 +90,7 @@ public final class EtcdProcess implements AutoCloseable {
         }
     }
 
-    /** Where clients go: {@code host:port}. */
+    /** Returns the client address as {@code host:port}. */
     public String address() {
         return "127.0.0.1:" + port;
     }
@@ -103,7 +103,7 @@ public final class EtcdProcess implements AutoCloseable {
         return calls;
     }
 
-    /** Ends it at once, as a power cut does. */
+    /** Kills etcd without a clean shutdown. */
     public void kill() {
         process.destroyForcibly();
         process.onExit().join();

@@ -10,7 +10,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Test harnesses and systemd go on when an etcd says that it is ready: then it has a leader. */
+/**
+ * Tests that the readiness line is logged only when the member has a leader. Test harnesses and systemd rely on that
+ * behavior of etcd.
+ */
 class EtcdReadyTest {
     private static final String READY = "ready to serve client requests";
 

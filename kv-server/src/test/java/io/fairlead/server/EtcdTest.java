@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What {@code bin/etcd} makes of command lines, environments and files that were written for etcd. */
+/** Tests how {@code bin/etcd} interprets flags, environment variables and configuration files written for etcd. */
 class EtcdTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 

@@ -7,13 +7,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds ports for servers that come later, or come back. They lie below those that systems give to outgoing connections
- * (from 32768 on Linux, from 49152 elsewhere): one of these could take the place of a member that is down.
+ * Allocates ports for test servers. The ports are below the ephemeral range (from 32768 on Linux, from 49152
+ * elsewhere), so that an outgoing connection cannot take the port of a member that is stopped or not yet started.
  */
 public final class FreePort {
     private static final int COUNT = 4_000;
 
-    /** JVMs that run tests side by side have their own each. */
+    /** The first port of this JVM's range. Test JVMs that run in parallel use separate ranges. */
     private static final int FIRST = 15_000 + Integer.getInteger("fork", 0) % 4 * COUNT;
 
     private static final AtomicInteger NEXT =
@@ -21,7 +21,7 @@ public final class FreePort {
 
     private FreePort() {}
 
-    /** A port on which nobody listens, and none that was given before. */
+    /** Returns the next unused port of this JVM's range. */
     public static int next() {
         for (int tries = 0; tries < COUNT; tries++) {
             int port = FIRST + NEXT.getAndIncrement() % COUNT;
@@ -32,12 +32,12 @@ public final class FreePort {
         throw new IllegalStateException("no port is free");
     }
 
-    /** Whether nobody listens there. */
+    /** Returns whether the port can be bound on the loopback address. */
     public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
         } catch (IOException e) {
-            return false; // somebody listens there
+            return false; // The port is in use.
         }
     }
 }

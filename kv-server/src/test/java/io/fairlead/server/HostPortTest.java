@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** URLs as people write them, and what is said to those that are none. */
+/** Tests the parsing of URLs, and the error messages for invalid ones. */
 class HostPortTest {
     @ParameterizedTest
     @CsvSource({

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Asks a member over HTTP, as curl would. */
+/** A blocking HTTP client for tests. */
 public final class HttpTester {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -27,20 +27,20 @@ public final class HttpTester {
     private final String root;
     private final Duration patience;
 
-    /** Of the member at a port of this machine. */
+    /** Creates a client for the member on the given loopback port. */
     public HttpTester(int port) {
         this(port, Duration.ofSeconds(60));
     }
 
-    /** As above, but waits no longer than this for an answer. */
+    /** Creates a client for the member on the given loopback port, with a custom response timeout. */
     public HttpTester(int port, Duration patience) {
         this.root = "http://127.0.0.1:" + port;
         this.patience = patience;
     }
 
-    /** What came back. */
+    /** The status, body and headers of an HTTP response. */
     public record Answer(int status, String body, java.net.http.HttpHeaders headers) {
-        /** The body as JSON. */
+        /** Parses the body as JSON. */
         public JsonNode json() {
             try {
                 return MAPPER.readTree(body);
@@ -55,12 +55,12 @@ public final class HttpTester {
         return send(method, path, "");
     }
 
-    /** Sends a request; {@code headers} are names and values in turn. */
+    /** Sends a request with a text body. The {@code headers} alternate between names and values. */
     public Answer send(String method, String path, String body, String... headers) {
         return send(method, path, body.getBytes(StandardCharsets.UTF_8), headers);
     }
 
-    /** Sends a request with a file; {@code headers} are names and values in turn. */
+    /** Sends a request with a binary body. The {@code headers} alternate between names and values. */
     public Answer send(String method, String path, byte[] body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(root + path))
                 .timeout(patience)
@@ -73,7 +73,8 @@ public final class HttpTester {
             request.headers(headers);
         }
         try {
-            // The request's own timeout ends with the response headers, so an endless body needs another.
+            // The request timeout applies only until the response headers arrive, so reading the body needs its own
+            // timeout.
             HttpResponse<String> response = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                     .get(patience.toMillis() * 2, TimeUnit.MILLISECONDS);
             return new Answer(response.statusCode(), response.body(), response.headers());
@@ -141,21 +142,21 @@ public final class HttpTester {
         }
     }
 
-    /** One event, and the last id that had come then. */
+    /** A server-sent event, with the most recent event ID of its stream. */
     public record Event(String id, String kind, String data) {
-        /** Its data as JSON. */
+        /** Parses the event's data as JSON. */
         public JsonNode json() {
             return new Answer(200, data, java.net.http.HttpHeaders.of(java.util.Map.of(), (a, b) -> true)).json();
         }
     }
 
-    /** A stream of events under way. */
+    /** An open stream of server-sent events. */
     public record Events(BlockingQueue<Event> received, Stream<String> body) implements AutoCloseable {
-        /** The next one; waits for it. */
+        /** Waits for the next event and returns it. */
         public Event next() throws InterruptedException {
             Event event = received.poll(60, TimeUnit.SECONDS);
             if (event == null) {
-                throw new AssertionError("no event came");
+                throw new AssertionError("timed out waiting for an event");
             }
             return event;
         }

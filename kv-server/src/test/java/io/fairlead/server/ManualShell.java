@@ -12,27 +12,27 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** The commands of a manual page, typed one after the other as a newcomer would, in an empty directory. */
+/** Runs the shell commands of a documentation page in order, in an empty directory, as a new user would. */
 public final class ManualShell {
     private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
-    /** What a page leaves running in the background ends with its shell. */
+    /** A trap that kills the page's background jobs when the shell exits. */
     private static final String ENDING = "trap 'kill $(jobs -p) 2> /dev/null' EXIT\n";
 
     private final Path directory;
     private final Map<String, String> programs;
 
     /**
-     * A shell below {@code directory}.
+     * Creates a shell that keeps its files in {@code directory}.
      *
-     * @param programs the product's own, by name, with the class that each runs; they are in the shell's path
+     * @param programs the Fairlead commands to put on the PATH, mapped to their main classes
      */
     public ManualShell(Path directory, Map<String, String> programs) {
         this.directory = directory;
         this.programs = programs;
     }
 
-    /** The commands of a page below {@code docs}, block by block. */
+    /** Returns the {@code sh} code blocks of a page in the {@code docs} directory. */
     public static List<String> blocks(String page) throws IOException {
         return COMMANDS.matcher(Files.readString(Path.of(System.getProperty("checkout", ".."), "docs", page)))
                 .results()
@@ -40,7 +40,7 @@ public final class ManualShell {
                 .toList();
     }
 
-    /** Skips the test on a machine that lacks one of these. */
+    /** Skips the test unless all the given programs are installed. */
     public static void assumeInstalled(String... others) throws IOException, InterruptedException {
         for (String program : others) {
             int status = new ProcessBuilder("sh", "-c", "command -v " + program)
@@ -51,7 +51,7 @@ public final class ManualShell {
         }
     }
 
-    /** Types all commands, and returns what is printed. Members end with that. */
+    /** Runs the script and returns its output. Afterwards, kills all members that the script started. */
     public String type(String script) throws IOException, InterruptedException {
         Path bin = Files.createDirectories(directory.resolve("bin"));
         for (Map.Entry<String, String> program : programs.entrySet()) {
@@ -67,8 +67,9 @@ public final class ManualShell {
         try {
             boolean hasEnded = process.waitFor(8, TimeUnit.MINUTES);
             String printed =
-                    Files.readString(output, StandardCharsets.UTF_8); // before it says that members were killed
-            assertThat(hasEnded).as("it ends, behind this:%n%s", printed).isTrue();
+                    // Read the output first, so that it has no messages about killed members.
+                    Files.readString(output, StandardCharsets.UTF_8);
+            assertThat(hasEnded).as("the script must finish; output so far:%n%s", printed).isTrue();
             return printed;
         } finally {
             process.destroy();
@@ -76,7 +77,9 @@ public final class ManualShell {
         }
     }
 
-    /** Servers write into a file, so that what is printed is what the page is about. */
+    /**
+     * Writes a launcher script for a main class. Server output goes to a log file, to keep it out of the page's output.
+     */
     private void write(Path program, String main) throws IOException {
         boolean isServer = main.equals(Main.class.getName());
         String text = "#!/bin/sh\n"
@@ -90,7 +93,7 @@ public final class ManualShell {
                 .isTrue();
     }
 
-    /** They go on behind the shell that has started them. */
+    /** Kills the started members, which can outlive the shell. */
     private void stopMembers() throws IOException {
         Path started = directory.resolve("members.pid");
         for (String pid : Files.exists(started) ? Files.readAllLines(started) : List.<String>of()) {

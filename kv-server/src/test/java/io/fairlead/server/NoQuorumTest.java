@@ -15,7 +15,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reads documents from one surviving member of three, with authentication. */
+/** Tests stale reads of config documents from the only surviving member of three, with authentication enabled. */
 @Tag("extended")
 class NoQuorumTest {
     private static final String DOCUMENT = "/config/v1/documents/orders.yml";
@@ -24,7 +24,7 @@ class NoQuorumTest {
     private static final String OFFSET = "nacos.server.grpc.port.offset";
     private static final String[] ORDERS = Teams.as("orders");
 
-    /** Unique, because Nacos' client falls back to what it has saved in earlier runs. */
+    /** A unique document value, because the Nacos client falls back to values that it cached in earlier runs. */
     private final String value = UUID.randomUUID().toString();
 
     @Test
@@ -53,7 +53,7 @@ class NoQuorumTest {
                             .status())
                     .as("a write that changes nothing must not be confirmed from stale data")
                     .isEqualTo(503);
-            // After 10 s without a leader, a member sends gRPC clients of Nacos away unless it serves stale reads.
+            // After 10 s without a leader, a member rejects Nacos gRPC clients unless it serves stale reads.
             eventually(() ->
                     assertThat(ageOf(http.send("GET", SPRING, "", ORDERS))).isGreaterThan(12));
             assertThat(readWithNacosClient(survivor)).contains(value);

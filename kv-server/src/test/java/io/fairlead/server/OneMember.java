@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** A member in the test's own process: a cluster of one, unless its options name others. */
+/** Runs a member inside the test JVM. It forms a single-member cluster unless its options list other members. */
 public final class OneMember implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final int port = FreePort.next();
     private final String peerUrl = "http://127.0.0.1:" + FreePort.next();
     private final Server server;
 
-    /** Starts it; PEER in an option stands for the URL at which other members would find it. */
+    /** Starts the member. The text PEER in an option is replaced by the member's peer URL. */
     public OneMember(Path directory, String... options) throws IOException {
         List<String> all = new ArrayList<>(List.of(
                 "--data-dir=" + directory.resolve("data"),

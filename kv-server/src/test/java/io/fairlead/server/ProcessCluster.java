@@ -19,8 +19,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Members as real processes on this machine, on ports that were free a moment ago. With {@code -Dmembers=/usr/bin/etcd}
- * they are etcd's: what a test expects of a client is right if it passes there, too.
+ * Runs a cluster of members as separate local processes on free ports. With {@code -Dmembers=/usr/bin/etcd}, it runs
+ * etcd instead, which verifies that a test's expectations match etcd's behavior.
  */
 public final class ProcessCluster implements AutoCloseable {
     private final Path directory;
@@ -48,7 +48,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** What members are told from their next start on, beside who they are. */
+    /** Sets additional server flags, which apply from the next start of each member. */
     public void setOptions(String... further) {
         options = List.of(further);
     }
@@ -58,7 +58,10 @@ public final class ProcessCluster implements AutoCloseable {
         javaOptions = List.of(further);
     }
 
-    /** Gives members {@code https} URLs. The options must name the certificates, and the clients of this class have none. */
+    /**
+     * Gives the members {@code https} URLs. The caller must pass the certificate flags. The clients that this class
+     * creates are not configured for TLS.
+     */
     public void useTls() {
         scheme = "https://";
     }
@@ -68,8 +71,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Has members find each other by name from here on, in a file that they read as a machine's {@code /etc/hosts}. Their
-     * Java is set to remember for ever where a name has led.
+     * Makes members find their peers by host name, through a generated hosts file. Their JVMs are configured to cache
+     * name lookups forever.
      */
     public void useNames() throws IOException {
         areNamed = true;
@@ -85,7 +88,7 @@ public final class ProcessCluster implements AutoCloseable {
         Files.writeString(directory.resolve("hosts"), lines);
     }
 
-    /** Has the name of a member that does not run lead to another address of this machine. */
+    /** Maps the host name of a stopped member to another local address. */
     public void readdress(int member, String address) throws IOException {
         addresses[member] = address;
         writeNames();
@@ -110,12 +113,12 @@ public final class ProcessCluster implements AutoCloseable {
         start(member, all);
     }
 
-    /** Starts a member that is told of these initial ones. */
+    /** Starts a member of a new cluster that has the given initial members. */
     public void start(int member, int... initialMembers) throws IOException {
         start(member, "new", initialMembers);
     }
 
-    /** Starts a member that joins a cluster of these, itself among them. */
+    /** Starts a member that joins an existing cluster. The list of members must include the joining member. */
     public void join(int member, int... members) throws IOException {
         start(member, "existing", members);
     }
@@ -158,7 +161,7 @@ public final class ProcessCluster implements AutoCloseable {
         processes[member] = builder.start();
     }
 
-    /** Gives a member that does not run another port for its peers. */
+    /** Assigns a new peer port to a stopped member. */
     public void move(int member) {
         peerPorts[member] = FreePort.next();
     }
@@ -173,7 +176,7 @@ public final class ProcessCluster implements AutoCloseable {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:-BytecodeVerificationRemote", // a good part of each start
+                        "-XX:-BytecodeVerificationRemote", // Skipping bytecode verification shortens startup.
                         "-cp",
                         System.getProperty("java.class.path"),
                         "io.fairlead.server.Main");
@@ -199,7 +202,7 @@ public final class ProcessCluster implements AutoCloseable {
         return scheme + (areNamed ? "n" + member + ".test" : addresses[member]) + ":" + peerPorts[member];
     }
 
-    /** A client of one member. */
+    /** Creates a client that connects to one member. */
     public Client client(int member) {
         return Client.builder()
                 .endpoints(clientUrl(member))
@@ -207,12 +210,12 @@ public final class ProcessCluster implements AutoCloseable {
                 .build();
     }
 
-    /** A client that knows all members, and signs in with its name as password. */
+    /** Creates a client for all members that authenticates as a user whose password equals the user name. */
     public Client client(String user) {
         return clientOfAll().user(bytes(user)).password(bytes(user)).build();
     }
 
-    /** A client that knows all members. */
+    /** Creates a client for all members. */
     public Client client() {
         return clientOfAll().build();
     }
@@ -245,7 +248,8 @@ public final class ProcessCluster implements AutoCloseable {
             client.getKVClient().get(bytes("x")).get(2, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
-            return String.valueOf(e.getMessage()).contains("user name is empty"); // it asks, so it has the store
+            // An authentication error also shows that the member has loaded its store.
+            return String.valueOf(e.getMessage()).contains("user name is empty");
         } catch (TimeoutException e) {
             return false;
         }
@@ -279,13 +283,13 @@ public final class ProcessCluster implements AutoCloseable {
                 }
             }
         }
-        throw new IllegalStateException("nobody leads");
+        throw new IllegalStateException("the cluster has no leader");
     }
 
-    /** Transfers the leadership to a member, unless it is the leader already. */
+    /** Transfers leadership to a member, unless it is already the leader. */
     public void moveLeader(int member) {
         long id = status(member).getHeader().getMemberId();
-        // A transfer fails if the leader changes at the same time, as it does after a slow sync.
+        // Retry, because a transfer fails if the leader changes concurrently, for example after a slow disk sync.
         Awaitility.await("member " + member + " is the leader")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
@@ -301,12 +305,12 @@ public final class ProcessCluster implements AutoCloseable {
         processes[member].destroyForcibly().waitFor();
     }
 
-    /** Cuts a member off: its connections stay open, and nothing comes through them. */
+    /** Pauses a member with SIGSTOP. Its connections stay open, but it does not respond. */
     public void pause(int member) throws IOException, InterruptedException {
         signal(member, "STOP");
     }
 
-    /** Lets a member go on that was paused, as if no time had passed. */
+    /** Resumes a paused member with SIGCONT. */
     public void resume(int member) throws IOException, InterruptedException {
         signal(member, "CONT");
     }
@@ -317,7 +321,7 @@ public final class ProcessCluster implements AutoCloseable {
                 .start()
                 .waitFor();
         if (code != 0) {
-            throw new IllegalStateException("member " + member + " does not take a signal: " + code);
+            throw new IllegalStateException("member " + member + " could not be signaled; exit code of kill: " + code);
         }
     }
 
@@ -331,7 +335,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until a member stops by itself, and answers its exit code. */
+    /** Waits until a member exits on its own, and returns its exit code. */
     public int awaitExit(int member) throws InterruptedException {
         if (!processes[member].waitFor(30, TimeUnit.SECONDS)) {
             throw new IllegalStateException("member " + member + " does not stop");
@@ -339,7 +343,7 @@ public final class ProcessCluster implements AutoCloseable {
         return processes[member].exitValue();
     }
 
-    /** Asks a member to stop, and answers its exit code. */
+    /** Stops a member with SIGTERM, and returns its exit code. */
     public int stop(int member) throws InterruptedException {
         processes[member].destroy();
         return processes[member].waitFor();

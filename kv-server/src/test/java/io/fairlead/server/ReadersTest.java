@@ -28,7 +28,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Permanent learners serve every kind of client, and the voters do not depend on them. */
+/** Tests that permanent learners serve all client protocols, and that the voters do not depend on them. */
 @Tag("extended")
 class ReadersTest {
     private static final String INSTANCE = "/registry/v1/services/orders/instances/a";

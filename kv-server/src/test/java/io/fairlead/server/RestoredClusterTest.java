@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore needs only the member list, and none of the other options with which the members start. */
+/** Tests that restoring a cluster needs only the member list, and no other server options. */
 class RestoredClusterTest {
     private static final String WITH_TLS = "a=https://a.example:2380,b=https://b.example:2380,c=https://c.example:2380";
 

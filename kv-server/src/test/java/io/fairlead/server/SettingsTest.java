@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** What a user may say on the command line, in the environment and in a file, and what is answered to mistakes. */
+/** Tests the parsing of flags, environment variables and configuration files, including the error messages. */
 class SettingsTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Grants, API tokens, anonymous roles and the owners of sessions hold on every member, after failures too. */
+/** Tests that grants, API tokens, anonymous roles and session ownership apply on every member, also after failures. */
 @Tag("extended")
 @Timeout(180)
 class TeamFailoverTest {
@@ -60,7 +60,7 @@ class TeamFailoverTest {
                 assertThat(curator.checkExists().forPath("/orders/leader").getEphemeralOwner())
                         .isEqualTo(curator.getZookeeperClient().getZooKeeper().getSessionId());
 
-                // The Consul session has no TTL, so only the end of its owner can end it.
+                // The Consul session has no TTL, so it ends only because its owner is deleted.
                 teams.deleteUser("orders");
                 eventually(() -> assertThat(
                                 teams.call("GET", "/v1/kv/orders/lock", "").body())

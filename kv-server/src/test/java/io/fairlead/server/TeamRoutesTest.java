@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Calls every route, including those that are added later, on the objects of the team alpha: as that team, as the team
- * beta, as a user who may read everything, and as an anonymous caller who may discover services.
+ * Checks tenant isolation by calling every HTTP route on the objects of the team alpha. The callers are alpha itself,
+ * the team beta, a user who may read everything, and an anonymous caller who may discover services.
  */
 @Tag("extended")
 class TeamRoutesTest {
     private static final String METADATA = "secret-metadata-of-";
     private static final String CONTENT = "secret-content";
 
-    /** By the end of the route. NAME is the name of the object. */
+    /** Request bodies, keyed by route suffix. NAME is replaced by the name of the target object. */
     private static final Map<String, String> BODIES = Map.of(
             "/v1/agent/service/register", "{'Name':'NAME','Check':{'TTL':'1h'}}",
             "/v1/agent/check/register", "{'Name':'NAME-check','ServiceID':'NAME','TTL':'1h'}",
@@ -41,7 +41,7 @@ class TeamRoutesTest {
                     "{'instance':{'instanceId':'NAME','app':'NAME','hostName':'h','ipAddr':'10.0.0.1',"
                             + "'vipAddress':'NAME','dataCenterInfo':{'name':'MyOwn'}}}");
 
-    /** For the routes that reject parameters which they do not know. */
+    /** Query strings for the routes that reject unknown parameters. */
     private static final Map<String, String> QUERIES = Map.ofEntries(
             Map.entry("GET /config/v1/export", ""),
             Map.entry("POST /config/v1/import", "?apply"),
@@ -56,13 +56,16 @@ class TeamRoutesTest {
             Map.entry("GET /registry/v1/summary", ""),
             Map.entry("GET /cluster/v1/new-member", "?peerURLs=http://127.0.0.1:1"));
 
-    /** Routes for operators, which no grant of a team allows. */
+    /** Matches the routes that only operators may call, regardless of a team's grants. */
     private static final String FOR_OPERATORS = "(GET|POST|PUT|DELETE) /auth/v1/(tokens|anonymous).*"
             + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
             + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
             + "|.*/v[13]/auth/(user|role|permission).*";
 
-    /** Logins and the console's files name no object. Streams do not end; the tests of each protocol cover them. */
+    /**
+     * Matches the routes that this test skips. Logins and console files access no team's objects. Streaming routes
+     * never complete, and are covered by the tests of each protocol.
+     */
     private static final String NOT_CALLED = "GET /(ui.*)?|.*/login|GET /.*/events|POST /registry/v1/subscribe";
 
     private static final String[] ANONYMOUS = {};
@@ -149,7 +152,9 @@ class TeamRoutesTest {
         }
     }
 
-    /** The other checks would also pass if every list were empty. */
+    /**
+     * Checks that lists contain the permitted objects, because the isolation checks would also pass for empty lists.
+     */
     private void checkLists(String[] alpha, String[] reader) {
         for (String path : List.of(
                 "/registry/v1/services",
@@ -184,7 +189,7 @@ class TeamRoutesTest {
                 access + " document " + names + " copy",
                 access + " consul-key " + names,
                 access + " znode /" + names);
-        // The keys of etcd v2 are granted as in etcd.
+        // Access to etcd v2 keys is granted with ordinary etcd key-range permissions.
         byte[] prefix = ("/" + names.replace("*", "")).getBytes(UTF_8);
         Base64.Encoder base64 = Base64.getEncoder();
         teams.call(
@@ -219,7 +224,10 @@ class TeamRoutesTest {
         return revisionsOfAlpha();
     }
 
-    /** Leaves out the znodes that the leader creates for instances, because it does so in the background. */
+    /**
+     * Returns the modification revisions of the team alpha's keys. Omits the znodes that mirror instances, because the
+     * leader writes them in the background.
+     */
     private Map<String, String> revisionsOfAlpha() {
         JsonNode all = teams.call(
                         "POST", "/v3/kv/range", "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"keys_only\":true}")

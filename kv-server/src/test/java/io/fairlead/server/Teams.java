@@ -7,8 +7,8 @@ import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.common.Json;
 
 /**
- * Sets up users, grants, API tokens and anonymous roles as an operator does. Each user has a role of the same name, and
- * its name as the password.
+ * Sets up users, grants, API tokens and anonymous roles through the HTTP API. Each user gets a role and a password that
+ * equal the user name.
  */
 public final class Teams {
     private final HttpTester http;
@@ -27,17 +27,17 @@ public final class Teams {
         return new Teams(http, root);
     }
 
-    /** The header of a user's password. */
+    /** Returns the name and value of the HTTP Basic authorization header for a user. */
     public static String[] as(String user) {
         return new String[] {"Authorization", BasicAuthenticator.basicHeader(user + ":" + user)};
     }
 
-    /** The header of a token. */
+    /** Returns the name and value of the authorization header for a bearer token. */
     public static String[] bearer(String token) {
         return new String[] {"Authorization", "Bearer " + token};
     }
 
-    /** The header of an API token with the root role. */
+    /** Returns the name and value of the authorization header for the root user's API token. */
     public String[] root() {
         return root.clone();
     }
@@ -79,7 +79,7 @@ public final class Teams {
                 .asText();
     }
 
-    /** Gives a role to the callers of a protocol that have no credentials. */
+    /** Sets the role for unauthenticated callers of a protocol. */
     public Teams anonymous(String protocol, String role) {
         call("PUT", "/auth/v1/anonymous/" + protocol, "{\"role\":\"%s\"}".formatted(role));
         return this;

@@ -48,7 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 
-/** A whole server in this process, a cluster of its own, and a gRPC channel to it. */
+/** Runs a complete server inside the test JVM as a single-member cluster, with a gRPC channel to it. */
 public final class TestMember implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -57,7 +57,7 @@ public final class TestMember implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
 
-    /** Starts it, with further options. */
+    /** Starts the member with the given additional flags. */
     public TestMember(String... options) throws IOException {
         directory = Files.createTempDirectory("fairlead-test");
         port = FreePort.next();
@@ -74,42 +74,41 @@ public final class TestMember implements AutoCloseable {
                 .build();
     }
 
-    /** Where clients go. */
+    /** Returns the client port. */
     public int port() {
         return port;
     }
 
-    /** What it serves over HTTP beside etcd's API. */
+    /** Returns the member's HTTP routes, excluding the etcd API. */
     public WebRoutes routes() {
         return server.routes();
     }
 
-    /** Its gRPC methods. */
+    /** Returns the member's gRPC methods. */
     public Rpcs rpcs() {
         return server.rpcs();
     }
 
-    /** Its replica. */
     public Replica replica() {
         return server.replica();
     }
 
-    /** The HTTP routes of any member, for tests that add their own. */
+    /** Returns the HTTP routes of a server, so that tests can add their own. */
     public static WebRoutes routesOf(Server member) {
         return member.routes();
     }
 
-    /** A stub whose calls end in a minute. */
+    /** Creates a gRPC stub whose deadline is one minute from now. */
     public <S extends AbstractStub<S>> S stub(Function<Channel, S> make) {
         return make.apply(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** The store's calls. */
+    /** Returns a blocking stub for etcd's KV service. */
     public KVGrpc.KVBlockingStub kv() {
         return stub(KVGrpc::newBlockingStub);
     }
 
-    /** Puts a key whose value is its name. */
+    /** Puts a key with the key itself as its value. */
     public PutResponse put(String key, long lease) {
         return kv().put(PutRequest.newBuilder()
                 .setKey(utf8(key))
@@ -118,7 +117,7 @@ public final class TestMember implements AutoCloseable {
                 .build());
     }
 
-    /** All keys that begin so. */
+    /** Reads all keys with the given prefix. */
     public RangeResponse getPrefix(String prefix) {
         return kv().range(RangeRequest.newBuilder()
                 .setKey(utf8(prefix))
@@ -126,7 +125,7 @@ public final class TestMember implements AutoCloseable {
                 .build());
     }
 
-    /** What the page of metrics says. */
+    /** Reads the current value of a metric from {@code /metrics}. */
     public double metric(String name) {
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
@@ -147,7 +146,7 @@ public final class TestMember implements AutoCloseable {
         }
     }
 
-    /** Waits until there is no such key. */
+    /** Waits until no key with the given prefix exists. */
     public void awaitGone(String key) {
         Awaitility.await(key + " is gone")
                 .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
@@ -155,7 +154,7 @@ public final class TestMember implements AutoCloseable {
                 .until(() -> getPrefix(key).getKvsCount() == 0);
     }
 
-    /** A call that jetcd's stubs do not have. */
+    /** Makes a unary call by method name, for methods that jetcd's stubs lack. */
     public <Q extends Message, A extends Message> A call(String method, Q request, A response) {
         return ClientCalls.blockingUnaryCall(
                 channel,
@@ -174,17 +173,17 @@ public final class TestMember implements AutoCloseable {
                 .build();
     }
 
-    /** Opens a streaming call that jetcd's stubs do not have, or not with all fields. */
+    /** Opens a streaming call by method name, for methods or fields that jetcd's stubs lack. */
     public <Q extends Message, A extends Message> Stream<Q, A> stream(String method, Q request, A response) {
         return stream(method(method, MethodDescriptor.MethodType.BIDI_STREAMING, request, response));
     }
 
-    /** Opens a call in which both sides send any number of messages. */
+    /** Opens a bidirectional streaming call. */
     public <Q, A> Stream<Q, A> stream(MethodDescriptor<Q, A> method) {
         return new Stream<>(channel.newCall(method, CallOptions.DEFAULT));
     }
 
-    /** Opens a streaming call with a token. */
+    /** Opens a streaming call that sends the given auth token. */
     public <Q, A> Stream<Q, A> stream(MethodDescriptor<Q, A> method, String token) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
@@ -192,12 +191,12 @@ public final class TestMember implements AutoCloseable {
                 MetadataUtils.newAttachHeadersInterceptor(headers).interceptCall(method, CallOptions.DEFAULT, channel));
     }
 
-    /** Bytes of a text. */
+    /** Encodes a string as UTF-8. */
     public static ByteString utf8(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** Expects exactly this refusal. */
+    /** Asserts that a call fails with exactly the given gRPC status code and description. */
     public static void assertFails(Runnable call, Status.Code code, String description) {
         assertThatThrownBy(call::run).isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
             assertThat(failure.getStatus().getCode()).isEqualTo(code);
@@ -212,7 +211,7 @@ public final class TestMember implements AutoCloseable {
         delete(directory);
     }
 
-    /** Deletes a directory and all that is in it. */
+    /** Deletes a directory recursively. */
     public static void delete(Path directory) throws IOException {
         try (java.util.stream.Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -221,7 +220,7 @@ public final class TestMember implements AutoCloseable {
         }
     }
 
-    /** A call under way, read message by message. */
+    /** An open streaming call whose responses the test reads one at a time. */
     public static final class Stream<Q, A> extends ClientCall.Listener<A> implements AutoCloseable {
         private final ClientCall<Q, A> call;
         private final BlockingQueue<A> received = new LinkedBlockingQueue<>();
@@ -233,26 +232,27 @@ public final class TestMember implements AutoCloseable {
             call.request(Integer.MAX_VALUE);
         }
 
-        /** Sends a message. */
         public void send(Q message) {
             call.sendMessage(message);
         }
 
-        /** Says that no more messages come. */
+        /** Tells the server that the client will send no more messages. */
         public void halfClose() {
             call.halfClose();
         }
 
-        /** The next message; waits for it. */
+        /** Waits for the next response and returns it. */
         public A next() throws InterruptedException {
             A message = received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
             if (message == null) {
-                throw new AssertionError("no message came; the call: " + status.getNow(Status.OK));
+                throw new AssertionError("timed out waiting for a message; call status: " + status.getNow(Status.OK));
             }
             return message;
         }
 
-        /** The first message, or how the call ended without one; waits for either. */
+        /**
+         * Waits for the first response and returns it, or returns the final status if the call ends without a response.
+         */
         public Object first() throws InterruptedException {
             while (received.isEmpty() && !status.isDone()) {
                 A message = received.poll(10, TimeUnit.MILLISECONDS);
@@ -263,7 +263,7 @@ public final class TestMember implements AutoCloseable {
             return received.isEmpty() ? status.join() : received.remove();
         }
 
-        /** How the call ended; waits for that. */
+        /** Waits until the call ends, and returns its status. */
         public Status status() throws Exception {
             return status.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         }

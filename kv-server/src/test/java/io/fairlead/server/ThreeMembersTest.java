@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real processes, a real client, SIGKILL: no acknowledged write is lost and no member diverges. */
+/**
+ * Kills members of a three-process cluster with SIGKILL, and checks that no acknowledged write is lost and no member
+ * diverges.
+ */
 @Tag("extended")
 class ThreeMembersTest {
     private static final int WRITERS = 8;
@@ -54,7 +57,7 @@ class ThreeMembersTest {
             cluster.kill(leader);
             long killed = System.nanoTime();
             awaitMore(1);
-            System.out.println("writes go on " + (System.nanoTime() - killed) / 1_000_000 + " ms after the kill");
+            System.out.println("writes resumed " + (System.nanoTime() - killed) / 1_000_000 + " ms after the kill");
             awaitMore(500);
             stop.set(true);
             assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
@@ -118,7 +121,10 @@ class ThreeMembersTest {
         }
     }
 
-    /** Writes unique keys one after the other; what fails may or may not have happened. */
+    /**
+     * Writes unique keys until stopped, and records the acknowledged ones. A failed write may or may not have been
+     * applied.
+     */
     private void write(Supplier<Client> connect, int id, AtomicBoolean stop, CountDownLatch done) {
         try (Client client = connect.get()) {
             for (int i = 0; !stop.get(); i++) {

@@ -27,7 +27,7 @@ class UnsupportedEndpointsTest {
                             .asText())
                     .startsWith("POST /spring/monitor is not supported");
 
-            // The paths of Nacos lie between those of etcd and Consul.
+            // Nacos paths share the prefixes /v1 and /v2 with Consul and etcd.
             assertThat(http.send("GET", "/v2/ns/unknown").json().has("code")).isTrue();
             assertThat(http.send("GET", "/v1/cs/capacity").body()).contains("quotas");
         }

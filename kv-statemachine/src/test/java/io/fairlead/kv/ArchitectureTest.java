@@ -13,7 +13,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Who may know whom inside this module. */
+/** Checks the allowed dependencies between the packages of this module. */
 @AnalyzeClasses(packages = "io.fairlead.kv", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "io.fairlead.kv";
@@ -35,7 +35,7 @@ class ArchitectureTest {
     private static final String WATCH = "io.fairlead.kv.watch..";
     private static final String WIRE = "io.fairlead.kv.wire..";
 
-    /** What every room may speak of. */
+    /** The shared types and libraries that the internal packages may use. */
     private static final DescribedPredicate<JavaClass> WORDS = belongToAnyOf(
                     KeyRange.class,
                     Feature.class,
@@ -108,7 +108,7 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(LIMIT)));
 
-    /** So what is executed does not depend on who leads, what time it is, or who watches. */
+    /** Ensures that the result of a command cannot depend on the leader, the clock or the watchers. */
     @ArchTest
     static final ArchRule executors_know_keys_and_tables_alone = classes()
             .that()
@@ -123,7 +123,7 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(WATCH, MVCC, "io.fairlead.raft.spi..")));
 
-    /** It is the format of a file, and could be used for any. */
+    /** The bolt package implements only the bbolt file format, and does not interpret the stored data. */
     @ArchTest
     static final ArchRule files_of_bbolt_know_nothing_of_what_is_in_them = classes()
             .that()
@@ -145,7 +145,7 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(WORDS.or(resideInAnyPackage(BACKUP, BOLT, MVCC, TABLE)));
 
-    /** They could stand in a module of their own. */
+    /** The lease and space packages use only public interfaces, so they could be moved to a separate module. */
     @ArchTest
     static final ArchRule what_looks_after_the_store_stands_on_the_public_interfaces = classes()
             .that()

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A transaction with its leases takes effect as a whole, or not at all. */
+/** Tests that a transaction and its lease grants and revocations are applied atomically. */
 class AtomicWriteTest {
     private TestStore store;
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users, roles and permissions, and who gets a command executed. */
+/** Tests the management of users, roles and permissions, and the authorization of commands. */
 class AuthTest {
     private static final String HASH =
             Base64.getEncoder().encodeToString(bytes("a hash").toByteArray());
@@ -138,7 +138,7 @@ class AuthTest {
         assertThat(enable()).isNull();
     }
 
-    /** Has a client's command applied, with the revision of users and roles that its member knew. */
+    /** Applies a command as the given user, with the current auth revision. Returns the error, or null on success. */
     private @Nullable KvError as(String user, KvCommand.Kind kind, MessageLite request) {
         Command own = store.command(kind, request);
         long revision = store.store().accounts().state().getRevision();
@@ -240,7 +240,7 @@ class AuthTest {
                     .isEmpty();
         }
 
-        /** As etcd counts, since programs compare what AuthStatus says. */
+        /** The auth revision must advance as in etcd, because clients compare the value that AuthStatus returns. */
         @Test
         void every_change_but_enabling_is_a_new_revision() {
             assertThat(revision()).isEqualTo(1);
@@ -350,7 +350,7 @@ class AuthTest {
             assertThat(as("root", KvCommand.Kind.PUT, put("n").setLease(7).build()))
                     .isNull();
             assertThat(as("ann", KvCommand.Kind.PUT, put("c").setLease(7).build()))
-                    .as("whoever attaches a key could let the others expire")
+                    .as("attaching a key requires write permission on the other keys of the lease")
                     .isEqualTo(KvError.PERMISSION_DENIED);
             assertThat(as("ann", KvCommand.Kind.LEASE_REVOKE, end)).isEqualTo(KvError.PERMISSION_DENIED);
             assertThat(as("root", KvCommand.Kind.LEASE_REVOKE, end)).isNull();
@@ -396,7 +396,7 @@ class AuthTest {
             assertThat(refusalToRead("", "a", "\0")).isEmpty();
         }
 
-        /** Sessions, expiry and comparisons are the members' own. */
+        /** Members propose commands for sessions, lease expiry and consistency checks without a user. */
         @Test
         void the_server_itself_may_do_everything() {
             assertThat(errorOf(store.apply(KvCommand.Kind.PUT, put("n").build())))
@@ -406,7 +406,7 @@ class AuthTest {
 
     @Nested
     class Keeping {
-        /** So that a member whose users differ from the others' is found. */
+        /** The consistency check must detect a member whose users differ from those of the other members. */
         @Test
         void counts_in_the_hash_by_which_stores_are_compared() {
             long before = store.store().hash();

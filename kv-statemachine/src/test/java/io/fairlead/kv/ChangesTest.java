@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a watcher is told. */
+/** Tests reading the history of changes from which watch events are produced. */
 class ChangesTest {
     @TempDir
     Path directory;
@@ -90,7 +90,7 @@ class ChangesTest {
 
         assertThat(changes(KeyRange.all(), 2)).containsExactly("COMPACTED");
         assertThat(changes(KeyRange.all(), 3))
-                .as("what revision 3 ended cannot be read any more, whether or not it is deleted already")
+                .as("the version that revision 3 replaced is unreadable, even if it is still on disk")
                 .containsExactly("3 PUT a=2", "4 PUT a=3 was 2", "at 4");
     }
 
@@ -116,7 +116,7 @@ class ChangesTest {
         for (int i = 0; i < 40; i++) {
             store.put("large", value);
         }
-        // The estimate leaves out the newest block of the memory table.
+        // The size estimate excludes the newest block of the RocksDB memtable.
         assertThat(store.store().dbSizeInUseBytes()).isGreaterThan(39L << 20);
 
         store.compact(store.store().currentRevision());
@@ -125,7 +125,7 @@ class ChangesTest {
 
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (Math.max(store.store().dbSizeInUseBytes(), store.store().dbSizeBytes()) > 10L << 20) {
-            assertThat(System.nanoTime()).as("waiting for room").isLessThan(deadline);
+            assertThat(System.nanoTime()).as("waiting for disk space to be freed").isLessThan(deadline);
             LockSupport.parkNanos(10_000_000);
         }
         assertThat(store.get("large").getKvs(0).getValue().size()).isEqualTo(1 << 20);

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksIterator;
 
-/** A compaction deletes exactly the records that no read or watcher can need. Reads alone cannot show a leftover. */
+/**
+ * Tests that a compaction deletes exactly the records that no read or watcher needs. The tests inspect RocksDB
+ * directly, because reads would not reveal leftover records.
+ */
 class CompactedRecordsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

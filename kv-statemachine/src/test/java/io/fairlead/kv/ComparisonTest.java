@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whose store is right, on three members in virtual time. */
+/** Tests the consistency check that compares the store hashes of three members, in virtual time. */
 class ComparisonTest {
     private static final ComparisonTimes HOURLY = new ComparisonTimes(Duration.ofHours(1), false, Duration.ZERO);
 
@@ -68,7 +68,7 @@ class ComparisonTest {
         return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
     }
 
-    /** The next entry is another one for this member than for the others. */
+    /** Makes a member diverge by applying a different command at the next log index than the other members will. */
     private void goWrong(int member, String value) {
         cluster.member(member)
                 .machine
@@ -114,7 +114,9 @@ class ComparisonTest {
         assertThat(told).containsExactly(1L);
     }
 
-    /** Nobody waits for the next comparison: what cannot be read is missing now. */
+    /**
+     * An unreadable store is reported without waiting for the next periodic check, because its data is already lost.
+     */
     @Test
     void one_that_cannot_read_its_store_is_told_soon_and_leads_no_more() {
         cluster.member(1).machine.noteDamage();
@@ -146,7 +148,8 @@ class ComparisonTest {
         comparers.get(2).close();
         refilled.stop();
         Directories.delete(refilled.directory);
-        cluster.onRestart = this::compare; // So it hears once more of what was wrong with its former store.
+        // The member replays the log, including the entries that reported its previous store as divergent.
+        cluster.onRestart = this::compare;
         refilled.restart();
 
         cluster.pass(Duration.ofMinutes(3));
@@ -196,7 +199,7 @@ class ComparisonTest {
                 .build();
     }
 
-    /** Gives each member its key, as a restore at feature level 2 did. */
+    /** Enables authentication with a separate token key for each member, as a restore at feature level 2 does. */
     private void enableAuthentication(String... tokenKeys) {
         propose(KvCommand.Kind.RAISE_FEATURE_LEVEL, FeatureLevelTest.raise(2));
         ChangeAuthRequest.Builder change = ChangeAuthRequest.newBuilder();

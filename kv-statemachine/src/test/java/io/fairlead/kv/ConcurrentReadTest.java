@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Readers beside the applier: each answer is the whole state at the revision in its header. */
+/** Tests that reads which run concurrently with writes return a consistent state at the revision in their header. */
 class ConcurrentReadTest {
     private static final int PAIRS = 40;
 
@@ -73,7 +73,10 @@ class ConcurrentReadTest {
     private static long read(KvStore store, AtomicBoolean done) {
         RangeRequest.Builder all = RangeRequest.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l"));
         long previous = 0;
-        while (!done.get()) {
+        boolean isLastRound = false;
+while (!isLastRound) {
+// Every reader runs at least once, even if its thread starts after the last write.
+isLastRound = done.get();
             RangeResponse now = range(store, all.setRevision(0).setLimit(0));
             long revision = now.getHeader().getRevision();
             assertThat(revision).isGreaterThanOrEqualTo(previous);

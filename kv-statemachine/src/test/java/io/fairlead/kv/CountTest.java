@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts over many keys, so that buckets are split, merged and given up, against a sorted set. */
+/** Compares range counts with a sorted set, using enough keys that the count buckets are split, merged and removed. */
 class CountTest {
     private static final int KEYS = 20_000;
 

@@ -18,7 +18,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that is killed while it writes leaves the state after some batch, and no acknowledged flush is lost. */
+/** Tests that a process killed while writing leaves the store at a batch boundary, and loses no flushed entry. */
 class CrashTest {
     private static final int KEYS = 500;
     private static final int KILLS = 5;
@@ -46,7 +46,10 @@ class CrashTest {
         assertThat(before).isPositive();
     }
 
-    /** Entry i puts key i modulo {@value #KEYS}: so the state after any entry is known. */
+    /**
+     * Checks the store against the expected state. Entries write {@value #KEYS} keys in rotation, so the applied index
+     * determines that state.
+     */
     private static void check(TestStore store, long applied) {
         long keys = Math.min(applied, KEYS);
         RangeRequest.Builder all = RangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
@@ -84,13 +87,13 @@ class CrashTest {
                 new BufferedReader(new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8))) {
             for (int i = 0; i < flushes; i++) {
                 String line = lines.readLine();
-                assertThat(line).as("the writer ended by itself").isNotNull();
+                assertThat(line).as("the writer process must still be running").isNotNull();
                 durable = Long.parseLong(line);
             }
             child.destroyForcibly();
         }
         child.waitFor();
-        assertThat(temporary).as("what a killed process leaves behind").isEmptyDirectory();
+        assertThat(temporary).as("temporary files of the killed process").isEmptyDirectory();
         return durable;
     }
 
@@ -102,7 +105,7 @@ class CrashTest {
         return bytes(index + " " + "x".repeat((int) (index % 1500)));
     }
 
-    /** Writes without end and tells each time that more has become durable. */
+    /** A child process that writes until it is killed, and prints the durable index whenever it advances. */
     static final class Writer {
         private Writer() {}
 

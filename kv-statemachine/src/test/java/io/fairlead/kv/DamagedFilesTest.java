@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk gives back other bytes than were written. */
+/** Tests how the store reacts to corrupt RocksDB files. */
 class DamagedFilesTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The built-in limits of data that members keep in memory. */
+/** Tests the built-in limits on data that members keep in memory. */
 class DefaultLimitTest {
     private static final String INSTANCE = "@sys/registry/instances/";
     private static final String OK = "ok";

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/** HashKV as etcd computes it, from nothing but the records in its database. */
+/** A reference implementation of etcd's HashKV that works on the raw records of an etcd database. */
 final class EtcdBucketHash {
     private final List<byte[]> revisions = new ArrayList<>();
     private final List<byte[]> keyValues = new ArrayList<>();
@@ -35,7 +35,7 @@ final class EtcdBucketHash {
         return revisions.get(number).length == 18;
     }
 
-    /** The records of the versions that are live at a revision. */
+    /** Returns the positions of the records that hold the current version of each key at the given revision. */
     private Set<Integer> live(long revision) throws InvalidProtocolBufferException {
         Map<ByteString, Integer> newest = new HashMap<>();
         for (int i = 0; i < revisions.size() && main(i) <= revision; i++) {

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What etcd 3.4.23 answered to random requests, right and wrong ones, this store answers too, to the letter. The answers
- * were recorded with {@link EtcdRecorder}.
+ * Replays random valid and invalid requests, and checks that the store returns exactly the same responses as etcd
+ * 3.4.23. The responses were recorded with {@link EtcdRecorder}.
  */
 class EtcdGoldenTest {
     @TempDir
@@ -109,12 +109,12 @@ class EtcdGoldenTest {
                 long revision = HashKVRequest.parseFrom(request).getRevision();
                 HashKVResponse hash =
                         store.store().hashKv(revision).toMessage(TestStore.HEADER, HashKVResponse.parser());
-                yield hash.toBuilder().clearHashRevision().build(); // 3.4 does not know it
+                yield hash.toBuilder().clearHashRevision().build(); // etcd 3.4 has no hash_revision field.
             }
         };
     }
 
-    /** But for the remaining time, which is the leader's. */
+    /** Builds a LeaseTimeToLive response without the remaining TTL, which only the leader knows. */
     private static LeaseTimeToLiveResponse timeToLive(KvStore store, LeaseTimeToLiveRequest request) {
         LeaseTimeToLiveResponse.Builder response =
                 LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).setHeader(header(store));

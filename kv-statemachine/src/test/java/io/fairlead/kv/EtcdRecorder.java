@@ -50,11 +50,11 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a fresh etcd random questions through its JSON gateway and writes down the answers. Run by hand, one fresh server
- * for each recording:
+ * Sends random requests to etcd's JSON gateway and records the responses. Run it manually, with a new etcd server for
+ * each recording.
  *
- * <p>A recording is of no use if it has a range that is sorted by equal values, which etcd leaves in any order, or a
- * transaction in which two things are wrong, of which 3.4 names another one than 3.6: take another seed then.
+ * <p>Choose another seed if a recording sorts a range by equal values, because etcd returns those in any order. Do the
+ * same if a transaction has two errors, because etcd 3.4 and 3.6 report different ones.
  *
  * <pre>java ... io.fairlead.kv.EtcdRecorder 127.0.0.1:2379 SEED src/test/resources/etcd-3.4.23-SEED.gz</pre>
  */
@@ -68,7 +68,7 @@ final class EtcdRecorder {
         this.endpoint = endpoint;
     }
 
-    /** What was asked. */
+    /** The type of a recorded request. */
     enum Kind {
         PUT("kv/put", PutRequest.parser(), PutResponse.getDefaultInstance()),
         DELETE("kv/deleterange", DeleteRangeRequest.parser(), DeleteRangeResponse.getDefaultInstance()),
@@ -92,7 +92,7 @@ final class EtcdRecorder {
         }
     }
 
-    /** A question, and the answer: a message, or code and text of an error. */
+    /** A recorded request and its response, which is either a message or the code and text of an error. */
     static final class Exchange {
         private final Kind kind;
         private final byte[] request;
@@ -181,12 +181,12 @@ final class EtcdRecorder {
                         Kind.COMPACT,
                         CompactionRequest.newBuilder()
                                 .setRevision(target)
-                                .setPhysical(true) // 3.4 hashes something else while it compacts
+                                .setPhysical(true) // etcd 3.4 returns a different hash during a compaction.
                                 .build());
                 compacted = exchange.answer() instanceof Message ? target : compacted;
             } else {
                 long target = Math.min(revision, requests.revision(revision, compacted));
-                exchange = hash(target <= compacted ? 0 : target); // 3.4 refuses the compacted one itself
+                exchange = hash(target <= compacted ? 0 : target); // etcd 3.4 cannot hash at the compacted revision.
             }
             exchange.write(out);
             if (exchange.answer() instanceof Message message) {
@@ -217,7 +217,7 @@ final class EtcdRecorder {
         };
     }
 
-    /** etcd goes by the time of their expiry. */
+    /** Sorts the leases by ID, because etcd returns them in order of expiry. */
     private static LeaseLeasesResponse inOrder(LeaseLeasesResponse answer) {
         List<LeaseStatus> leases = answer.getLeasesList().stream()
                 .sorted(Comparator.comparingLong(LeaseStatus::getID))
@@ -225,7 +225,7 @@ final class EtcdRecorder {
         return answer.toBuilder().clearLeases().addAllLeases(leases).build();
     }
 
-    /** What is left depends on the clock, and etcd has the keys in no order. */
+    /** Makes a response deterministic by clearing the remaining TTL and sorting the keys. */
     private static LeaseTimeToLiveResponse withoutTime(LeaseTimeToLiveResponse answer) {
         List<ByteString> keys = answer.getKeysList().stream()
                 .sorted(ByteString.unsignedLexicographicalComparator())
@@ -244,7 +244,7 @@ final class EtcdRecorder {
                 .build();
     }
 
-    /** Transactions of all kinds, but for those that are known to stop an etcd. */
+    /** Returns a random transaction, excluding the kinds that are known to crash etcd. */
     private static TxnRequest txn(Random random, RandomRequests requests, long revision, long compacted) {
         while (true) {
             TxnRequest txn =
@@ -293,7 +293,7 @@ final class EtcdRecorder {
         return new Exchange(kind, request.toByteArray(), answer.build());
     }
 
-    /** The gateway of 3.4 does not have this call, its command line tool does. */
+    /** Gets the hash with etcdctl, because the JSON gateway of etcd 3.4 does not offer HashKV. */
     private Exchange hash(long revision) throws IOException, InterruptedException {
         String[] command = {
             "etcdctl", "--endpoints", endpoint, "endpoint", "hashkv", "--rev", Long.toString(revision), "-w", "json"

@@ -31,8 +31,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three members with real stores and lease keepers in virtual time, and between them what a Raft group promises: one
- * log, elections when the test says so, and members that the others do not reach, which may think that they lead still.
+ * A cluster of three members with real stores and lease keepers, connected by a fake Raft group in virtual time. The
+ * members share one log, and the test triggers elections. A partitioned member may still consider itself the leader.
  */
 final class FakeCluster implements AutoCloseable {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
@@ -45,7 +45,7 @@ final class FakeCluster implements AutoCloseable {
     final List<Command> log = new ArrayList<>();
     private long term;
     private @Nullable Member leader;
-    /** Called with a member that starts again, before it applies anything. */
+    /** Called when a member restarts, before it applies any entry. */
     Consumer<Member> onRestart = member -> {};
 
     FakeCluster(Path directory) {
@@ -58,7 +58,7 @@ final class FakeCluster implements AutoCloseable {
         return members.get(id - 1);
     }
 
-    /** Makes a member the leader of the next term. Those who are cut off do not hear of it. */
+    /** Makes a member the leader of the next term. Partitioned members do not learn of the election. */
     void elect(int id) {
         term++;
         leader = member(id);
@@ -77,12 +77,12 @@ final class FakeCluster implements AutoCloseable {
             }
             time.pass(Duration.ofMillis(10));
         }
-        throw new AssertionError("never: " + what);
+        throw new AssertionError("timed out waiting for: " + what);
     }
 
     <T> T get(CompletionStage<T> stage) {
         CompletableFuture<T> future = stage.toCompletableFuture();
-        await("an answer", future::isDone);
+        await("a result", future::isDone);
         return future.join();
     }
 
@@ -91,10 +91,10 @@ final class FakeCluster implements AutoCloseable {
         members.forEach(Member::stop);
     }
 
-    /** Leases that stay when their time is over. */
+    /** The IDs of the leases whose expiry is suspended. */
     final Set<Long> held = new HashSet<>();
 
-    /** A member: its store, its keeper, and its view of the group. */
+    /** A cluster member with its store, its lease keeper and its view of the Raft group. */
     final class Member implements RaftGroup<KvResult> {
         final long id;
         final Path directory;
@@ -106,7 +106,7 @@ final class FakeCluster implements AutoCloseable {
         int proposals;
         int uncommitted;
         long barrierNanos = HOP_NANOS;
-        /** It applies nothing until somebody waits for a barrier. */
+        /** If true, this member applies no entries until a read barrier is requested. */
         boolean appliesLate;
 
         private final List<RaftListener> listeners = new ArrayList<>();
@@ -208,7 +208,7 @@ final class FakeCluster implements AutoCloseable {
             CompletableFuture<KvResult> result = new CompletableFuture<>();
             time.after(HOP_NANOS, process, () -> {
                 if (!reachesLeader()) {
-                    fail(result, new OutcomeUnknownException("nobody took it"));
+                    fail(result, new OutcomeUnknownException("the leader is unreachable"));
                     return;
                 }
                 Command entry = new Command(log.size() + 1, term, command, true);
@@ -226,7 +226,7 @@ final class FakeCluster implements AutoCloseable {
             CompletableFuture<Long> result = new CompletableFuture<>();
             time.after(barrierNanos, process, () -> {
                 appliesLate = false;
-                catchUp(); // whoever asks the others hears of their term
+                catchUp(); // Contacting the other members reveals their current term.
                 if (reachesLeader()) {
                     result.complete((long) log.size());
                 } else {
@@ -245,13 +245,13 @@ final class FakeCluster implements AutoCloseable {
                 return CompletableFuture.failedFuture(new NotAcceptedException(Refusal.NOT_LEADER, 0, "no leader"));
             }
             asked.add(result);
-            fail(result, new OutcomeUnknownException("no answer"));
+            fail(result, new OutcomeUnknownException("no response"));
             time.after(HOP_NANOS, target.process, () -> {
                 if (target != this && !(isReachable() && target.isReachable())) {
                     return;
                 }
                 if (target.role != Role.LEADER || target.answerer == null) {
-                    result.completeExceptionally(new NotAcceptedException(Refusal.NOT_LEADER, 0, "does not lead"));
+                    result.completeExceptionally(new NotAcceptedException(Refusal.NOT_LEADER, 0, "not the leader"));
                     return;
                 }
                 var unused = target.answerer.apply(question).handle((answer, failure) -> {
@@ -271,7 +271,7 @@ final class FakeCluster implements AutoCloseable {
             return result;
         }
 
-        /** Fails it when the request's time is over. */
+        /** Fails the future if it is still incomplete after the request timeout. */
         private void fail(CompletableFuture<?> result, RaftException failure) {
             time.after(REQUEST_TIMEOUT.toNanos(), process, () -> result.completeExceptionally(failure));
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The store's feature level, and what a member does with commands of a newer release. */
+/** Tests the store's feature level, and how a member handles commands from a newer release. */
 class FeatureLevelTest {
     @TempDir
     Path directory;

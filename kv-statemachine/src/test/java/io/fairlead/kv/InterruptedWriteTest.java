@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksIterator;
 
-/** A large write reaches the database in several batches. If the process crashes between them, the next start undoes it. */
+/**
+ * Tests recovery from a crash between the RocksDB batches of one large write. The next start must roll the write back.
+ */
 class InterruptedWriteTest {
     private static final long LEASE = 7;
 

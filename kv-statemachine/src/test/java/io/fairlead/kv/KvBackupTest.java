@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The database of an etcd that a store is written as. */
+/** Tests that a backup of the store is a valid etcd database file. */
 class KvBackupTest {
     private static final int BLOB_BYTES = 32 << 10;
     private static final List<Member> MEMBERS = List.of(

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store that is made out of a backup. */
+/** Tests restoring a store from a backup file. */
 class KvRestoreTest {
     @TempDir
     Path directory;
@@ -181,7 +181,10 @@ class KvRestoreTest {
         }
     }
 
-    /** The revisions of what a watcher is told that begins somewhere; none if it has to begin anew. */
+    /**
+     * Returns the revisions of the events that a watcher starting at {@code revision} would receive, or an empty list
+     * if the watcher would be rejected.
+     */
     private static List<Long> changesFrom(TestStore store, long revision) {
         List<Long> revisions = new ArrayList<>();
         KvResult result = store.store()
@@ -228,7 +231,7 @@ class KvRestoreTest {
         byte[] bytes = Files.readAllBytes(file);
         int key = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(EtcdBuckets.FEATURE_LEVEL);
         ByteBuffer.wrap(bytes).putLong(key + EtcdBuckets.FEATURE_LEVEL.length(), 99);
-        Files.write(file, Arrays.copyOf(bytes, bytes.length - 32)); // without the checksum
+        Files.write(file, Arrays.copyOf(bytes, bytes.length - 32)); // Drop the trailing checksum.
 
         assertThatThrownBy(() -> KvRestore.restore(file, new KvRestore.Terms(0, 0, false), restored))
                 .hasMessageContaining("has feature level 99");

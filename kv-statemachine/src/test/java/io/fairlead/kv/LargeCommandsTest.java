@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands and reads that touch more than there is memory for. */
+/** Tests commands and reads that touch more data than fits in the heap. */
 @Tag("extended")
 class LargeCommandsTest {
     private static final int LARGE_VALUE_BYTES = 1_500_000;
@@ -82,7 +82,7 @@ class LargeCommandsTest {
         assertThat(child.waitFor()).as(said).isZero();
     }
 
-    /** Applies what would be too much for it, and exits with 0 if it lives. */
+    /** A child process that applies commands to more data than fits in its heap, and exits with status 0 on success. */
     static final class SmallMember {
         private static final int LARGE_KEYS = 70;
         private static final int SMALL_KEYS = 200_000;
@@ -164,7 +164,7 @@ class LargeCommandsTest {
 
         private static void check(boolean holds) {
             if (!holds) {
-                new AssertionError("not as it should be").printStackTrace(System.out);
+                new AssertionError("check failed").printStackTrace(System.out);
                 Runtime.getRuntime().halt(1);
             }
         }
@@ -247,7 +247,10 @@ class LargeCommandsTest {
         }
     }
 
-    /** Keys below k1 and k2, some with values that do not stand with them, and some with more than one version. */
+    /**
+     * Writes keys with the prefixes k1 and k2. Some values are large enough to be stored separately from their keys,
+     * and some keys have several versions.
+     */
     private static void fill(TestStore store) {
         List<Command> puts = new ArrayList<>();
         for (int i = 0; i < KEYS + 100; i++) {
@@ -364,7 +367,7 @@ class LargeCommandsTest {
     }
 
     @Test
-    @Timeout(60)
+    
     void commands_that_change_nothing_become_durable_too() {
         try (TestStore store = new TestStore(directory, smallOptions())) {
             TxnRequest failing = TxnRequest.newBuilder()
@@ -377,13 +380,14 @@ class LargeCommandsTest {
                 store.apply(KvCommand.Kind.TXN, failing);
             }
 
-            while (store.machine().durableIndex() == 0) {
-                Thread.onSpinWait();
-            }
+            awaitFirstFlush(store);
         }
     }
 
-    /** Raft takes a snapshot of whatever has nothing on disk at its 100,000th entry. */
+    /**
+     * The store must flush early, because Raft snapshots a state machine that has nothing durable after 100,000
+     * entries.
+     */
     @Test
     void a_new_store_is_on_disk_before_its_memory_tables_are_full() {
         try (TestStore store = new TestStore(directory)) {
@@ -391,11 +395,10 @@ class LargeCommandsTest {
                 store.put("k", "");
             }
 
-            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-            while (store.machine().durableIndex() == 0 && System.nanoTime() - deadline < 0) {
-                Thread.onSpinWait();
-            }
-            assertThat(store.machine().durableIndex()).isPositive();
-        }
-    }
+            awaitFirstFlush(store); } }
+
+private static void awaitFirstFlush(TestStore store) {
+long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+while (store.machine().durableIndex() == 0 && System.nanoTime() - deadline < 0) { Thread.onSpinWait(); }
+assertThat(store.machine().durableIndex()).isPositive(); }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The revision of the last change in a range, with and without its history. */
+/** Tests finding the revision of the last change in a key range, before and after compaction. */
 class LastChangeTest {
     private final TestStore store;
 
@@ -48,7 +48,7 @@ class LastChangeTest {
         long revision = revision();
         store.compact(revision);
         store.store().compacted(revision).join();
-        store.put("unrelated", ""); // Readers see the compactor's work from the next write on.
+        store.put("unrelated", ""); // Readers see the result of a compaction only after the next write.
     }
 
     @Test

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A lease lives as long as its holder was told, whatever earlier leaders have recorded about it. */
+/**
+ * Tests that a lease lasts for its acknowledged TTL across leader changes, even if an earlier leader checkpointed less.
+ */
 class LeaseFailoverTest {
     private static final long LEASE = 7;
     private static final long TTL = 60;
@@ -51,7 +53,7 @@ class LeaseFailoverTest {
         return cluster.get(cluster.member(member).keeper.renew(LEASE));
     }
 
-    /** What the next leader would give the lease, without the election timeout. */
+    /** Returns the remaining TTL in the store. A new leader would give the lease this time plus an election timeout. */
     private long recordedSeconds() {
         return cluster.member(3).machine.store().lease(LEASE).orElseThrow().remainingSeconds();
     }
@@ -67,7 +69,7 @@ class LeaseFailoverTest {
         assertThat(exists()).as("exists 3 s later").isFalse();
     }
 
-    /** With half of the time left, the new leader has no reason to write a checkpoint of its own. */
+    /** Half of the TTL remains, so the new leader does not write a lease checkpoint of its own. */
     @ParameterizedTest(name = "after a restart of all members: {0}")
     @ValueSource(booleans = {false, true})
     void renewal_clears_the_checkpoint_of_an_earlier_leader(boolean restart) {
@@ -88,7 +90,7 @@ class LeaseFailoverTest {
     @Test
     void renewal_is_not_acknowledged_if_the_checkpoint_cannot_be_cleared() {
         cluster.pass(Duration.ofSeconds(31));
-        cluster.get(cluster.member(1).keeper.timeToLive(LEASE)); // The leader now has a recent confirmation.
+        cluster.get(cluster.member(1).keeper.timeToLive(LEASE)); // A quorum has now confirmed the leader.
         cluster.member(1).cutOff();
 
         CompletionStage<Long> renewal = cluster.member(1).keeper.renew(LEASE);
@@ -194,7 +196,7 @@ class LeaseFailoverTest {
         assertThat(exists()).isFalse();
     }
 
-    /** The time to live is long enough for checkpoints, which the store simulation does not reach. */
+    /** This test uses a TTL long enough to trigger lease checkpoints, which the store simulation does not cover. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
     void acknowledged_renewals_are_kept_through_random_leader_changes(long seed) {
@@ -223,7 +225,7 @@ class LeaseFailoverTest {
                 case 5 -> cluster.member(member == 3 ? 1 : member).cutOff();
                 default -> cluster.members.forEach(FakeCluster.Member::heal);
             }
-            // Either the next step interrupts what this one began, or the lease ages.
+            // A short delay lets the next step interrupt this one. A long delay brings the lease closer to expiry.
             long millis = random.nextBoolean() ? random.nextInt(4) : random.nextInt(25_000);
             cluster.pass(Duration.ofMillis(millis));
             if (!exists()) {

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The clocks of leases, in virtual time, on three members that the test elects, cuts off, pauses and restarts. */
+/** Tests lease timers on three members in virtual time, with elections, partitions, process pauses and restarts. */
 class LeaseKeeperTest {
-    /** How long an expired lease may still be there: the look at the clocks, and the way through the log. */
+    /** The maximum time from a lease's deadline to its removal: one timer tick plus the time to commit the expiry. */
     private static final Duration BOUND = Duration.ofMillis(500);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -107,7 +107,7 @@ class LeaseKeeperTest {
         cluster.held.add(7L);
         grant(7, 10);
         for (int i = 0; i < 20; i++) {
-            cluster.pass(Duration.ofMillis(10_130)); // at other moments between two looks at the clocks
+            cluster.pass(Duration.ofMillis(10_130)); // Each renewal falls at a different offset between timer ticks.
             assertThat(renew(2, 7)).isEqualTo(10);
         }
 
@@ -118,7 +118,10 @@ class LeaseKeeperTest {
         assertThat(isThere(7)).isFalse();
     }
 
-    /** The brake may step in between the question and its answer: each millisecond between two looks at the clocks is tried. */
+    /**
+     * Expiry can be suspended between a renewal request and its response. The test tries every millisecond between two
+     * timer ticks.
+     */
     @Test
     void a_late_renewal_that_is_answered_gives_the_whole_time_whenever_the_brake_steps_in() {
         long look = Duration.ofMillis(250).toNanos();
@@ -147,7 +150,7 @@ class LeaseKeeperTest {
         assertThat(cluster.get(cluster.member(1).keeper.ifIdle(7, 10_000, write)))
                 .isBetween(900L, 1000L);
 
-        cluster.elect(2); // It knows nothing of the renewal, and counts from now.
+        cluster.elect(2); // The new leader has not seen the renewal, so it measures idle time from its election.
         cluster.pass(Duration.ofSeconds(9));
         assertThat(cluster.get(cluster.member(2).keeper.ifIdle(7, 10_000, write)))
                 .isPositive();
@@ -305,7 +308,7 @@ class LeaseKeeperTest {
         for (int i = 0; i < 9; i++) {
             assertThat(renew(1 + i % 3, 7)).isEqualTo(30);
         }
-        assertThat(leader.barriers - before).as("the periodic one is recent").isZero();
+        assertThat(leader.barriers - before).as("read barriers while the periodic leadership confirmation is recent").isZero();
 
         cluster.pass(FakeCluster.ELECTION_TIMEOUT.dividedBy(8));
         assertThat(renew(1, 7)).isEqualTo(30);
@@ -322,7 +325,8 @@ class LeaseKeeperTest {
 
         assertThat(renew(1, 7)).isEqualTo(10);
 
-        cluster.pass(Duration.ofSeconds(10).plus(FakeCluster.ELECTION_TIMEOUT)); // what clocks may differ by
+        // The election timeout is the margin for clock differences between members.
+        cluster.pass(Duration.ofSeconds(10).plus(FakeCluster.ELECTION_TIMEOUT));
         assertThat(isThere(7)).isTrue();
     }
 
@@ -375,7 +379,7 @@ class LeaseKeeperTest {
         cluster.member(1).cutOff();
         cluster.elect(2);
         assertThat(renew(3, 7)).isEqualTo(10);
-        cluster.pass(Duration.ofSeconds(3)); // the old leader proposes the end
+        cluster.pass(Duration.ofSeconds(3)); // The lease reaches its deadline on the old leader.
         cluster.member(1).heal();
 
         cluster.pass(Duration.ofSeconds(5));
@@ -396,7 +400,7 @@ class LeaseKeeperTest {
 
     @Test
     void a_renewal_of_an_expired_lease_waits_for_its_end_and_answers_0() {
-        cluster.pass(Duration.ofMillis(100)); // The lease ends between two ticks.
+        cluster.pass(Duration.ofMillis(100)); // Make the lease expire between two timer ticks.
         grant(7, 3);
         cluster.pass(Duration.ofMillis(2_999));
         CompletableFuture<TimeToLive> time =
@@ -482,7 +486,9 @@ class LeaseKeeperTest {
         assertThat(inCompany).isBetween(alone * 3 / 2, alone * 5 / 2);
     }
 
-    /** From the end of the first of so many leases to that of the last. */
+    /**
+     * Grants the given number of leases, and returns the virtual milliseconds between the first and the last expiry.
+     */
     private int millisToExpire(int leases, Runnable eachMillisecond) {
         for (int i = 1; i <= leases; i++) {
             LeaseGrantRequest grant =

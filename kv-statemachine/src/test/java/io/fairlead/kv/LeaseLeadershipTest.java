@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only the current leader decides about leases, and it takes over all of them. */
+/** Tests that only the current leader renews and expires leases, and that a new leader takes over all leases. */
 class LeaseLeadershipTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -110,7 +110,7 @@ class LeaseLeadershipTest {
                 .flip();
     }
 
-    /** It reads 1,000 leases at a time. */
+    /** A new leader loads 1,000 leases at a time, so this test needs two batches. */
     @Test
     void new_leader_expires_all_leases_of_earlier_terms() {
         grant(1_002, 2);
@@ -134,7 +134,10 @@ class LeaseLeadershipTest {
         assertThat(cluster.get(left)).isBetween(10_000L, 12_000L);
     }
 
-    /** With one step per millisecond, the lease is loaded after its renewal and before its checkpoint is cleared. */
+    /**
+     * The worker runs one task per millisecond, so the lease is loaded after its renewal and before its checkpoint is
+     * cleared.
+     */
     @Test
     void renewal_of_a_lease_that_is_not_loaded_yet_is_not_undone_by_loading_it() {
         grant(3_001, 60);
@@ -149,7 +152,7 @@ class LeaseLeadershipTest {
         assertThat(exists(3_001)).isTrue();
     }
 
-    /** Keys of more than 2 MiB in total expire in parts. */
+    /** A lease whose keys total more than 2 MiB is expired by several commands. */
     @Test
     void new_leader_does_not_renew_a_lease_that_has_lost_some_of_its_keys() {
         grant(1, 60);
@@ -184,7 +187,7 @@ class LeaseLeadershipTest {
         assertThat(renewal).isCompletedExceptionally();
     }
 
-    /** One command stops after 200 keys. */
+    /** One expiry command takes no further leases after it has deleted 200 keys. */
     @Test
     void leases_that_did_not_fit_into_one_expiry_are_expired_by_the_next() {
         grant(3, 2);
@@ -217,7 +220,9 @@ class LeaseLeadershipTest {
         assertThat(write).isCompletedExceptionally();
     }
 
-    /** Its read barrier succeeds, but another leader may have renewed the lease in between. */
+    /**
+     * The read barrier of the request succeeds, but another leader may have renewed the lease between the two terms.
+     */
     @Test
     void request_of_an_earlier_term_fails_although_the_member_leads_again() {
         grant(1, 60);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Time without a quorum does not count toward a lease of 10 seconds. */
+/** Tests that time without a quorum does not count toward a lease's TTL, which is 10 seconds in these tests. */
 class LeaseOutageTest {
     private FakeCluster cluster;
     private FakeCluster.Member leader;
@@ -57,7 +57,7 @@ class LeaseOutageTest {
         assertThat(exists()).isFalse();
     }
 
-    /** A later leader could commit them. */
+    /** A later leader could commit an expiry or checkpoint that was proposed during the outage. */
     @ParameterizedTest
     @ValueSource(longs = {4_950, 9_950})
     void no_checkpoint_or_expiry_is_proposed_without_a_quorum(long startMillis) {

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases and the keys that are attached to them, as the log changes them. */
+/** Tests how applied commands change leases and their attached keys. */
 class LeaseTest {
-    private static final int TERM = 1; // that of all commands here
+    private static final int TERM = 1; // TestStore applies all commands in this term.
 
     @TempDir
     Path directory;

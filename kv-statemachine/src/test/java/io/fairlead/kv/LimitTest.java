@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How much there may be below a prefix, and how much a user may have. */
+/** Tests the quotas on key prefixes and on users. */
 class LimitTest {
     private static final String CONFIG = "@sys/limits/prefix/config/";
 
@@ -87,7 +87,7 @@ class LimitTest {
 
     @Test
     void bytes_are_those_of_keys_and_values_as_they_are_now() {
-        String large = "x".repeat(10_000); // Such values lie elsewhere on disk.
+        String large = "x".repeat(10_000); // Values of this size are stored separately from their keys.
         store.put("config/a", large);
         assertThat(put(CONFIG, "bytes=12000")).isEqualTo("ok");
 
@@ -112,7 +112,8 @@ class LimitTest {
     @Test
     void a_transaction_is_executed_as_a_whole_or_not_at_all() {
         put(CONFIG, "keys=2");
-        put("@sys/limits/prefix/", "keys=4 bytes=1MiB"); // for everything but limits
+        // The empty prefix covers all keys except the limits themselves.
+        put("@sys/limits/prefix/", "keys=4 bytes=1MiB");
         assertThat(txn(request("config/a", ""), request("config/b", ""), request("config/c", "")))
                 .isEqualTo("etcdserver: limit exceeded: 2 keys below config/");
         assertThat(store.get("config/a").getCount()).isZero();

@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * What the store must answer, written as plainly as possible: one sorted map of key-values for every revision, and the
- * list of all changes. An error is thrown; nothing has changed then.
+ * A simple reference model of the store: one sorted map for each revision, and a list of all changes. A rejected
+ * request throws an exception and changes nothing.
  */
 final class Model {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
@@ -42,13 +42,13 @@ final class Model {
     private long compacted = -1;
 
     Model() {
-        states.add(now); // there is no revision 0
+        states.add(now); // Placeholder, because revisions start at 1.
         states.add(now);
     }
 
     private record Change(long main, int sub, boolean isTombstone, KeyValue kv) {}
 
-    /** A refused request. */
+    /** Thrown when the model rejects a request. */
     static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -132,12 +132,12 @@ final class Model {
         return LeaseRevokeResponse.newBuilder().setHeader(header(revision())).build();
     }
 
-    /** The leases that are there, in the order of their ids. */
+    /** Returns all leases, ordered by ID. */
     Collection<Lease> leases() {
         return leases.values();
     }
 
-    /** The keys of a lease, in their order. */
+    /** Returns the keys attached to a lease, in key order. */
     List<ByteString> keys(long lease) {
         return states.get(states.size() - 1).values().stream()
                 .filter(kv -> kv.getLease() == lease)
@@ -167,7 +167,7 @@ final class Model {
         changes = left;
     }
 
-    /** etcd's hash, see kvHasher and its use of the index there. */
+    /** Computes HashKV in the same way as etcd's {@code kvHasher}, including its handling of compacted versions. */
     int hashKv(long revision) throws Refused {
         checkRevision(revision);
         long at = revision == 0 ? revision() : revision;

@@ -33,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random commands against a plain model of what they mean; after every batch the answers and random readings must agree.
- * In between the store is closed, crashed and replayed, compacted, and moved to another place by a snapshot. Run more
- * with {@code -Dkv.model.batches}, one seed with {@code -Dseed}.
+ * Applies random commands to the store and to a reference model, and compares their responses and random reads after
+ * every batch. Between batches, the store is restarted, crashed, compacted, or restored from a snapshot. Use
+ * {@code -Dkv.model.batches} to run more batches, and {@code -Dseed} to run one seed.
  */
 class ModelTest {
     private static final int BATCHES = Integer.getInteger("kv.model.batches", 150);
@@ -59,7 +59,7 @@ class ModelTest {
                     run.disturb();
                 }
             }
-            run.crash(); // and replay everything that was not flushed
+            run.crash(); // This also replays all unflushed entries.
             run.compareHashes();
         }
     }
@@ -193,7 +193,7 @@ class ModelTest {
             }
         }
 
-        /** Loses what was not flushed, then replays the log from what the store says it has. */
+        /** Discards unflushed data, then replays the log from the store's durable index. */
         void crash() {
             long hash = store.store().hash();
             store.crash();

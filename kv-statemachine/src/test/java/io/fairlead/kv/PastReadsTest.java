@@ -17,9 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Few keys with long lives: a read of the past finds every version, though the history has only some of them. */
+/**
+ * Tests reads at past revisions of a few keys with many versions. Every version must be found, although the history
+ * index contains only some of them.
+ */
 class PastReadsTest {
-    /** Neighbours in the history, with and without the byte that is escaped there. */
+    /** Keys that are adjacent in the history index, with and without the zero byte that the index escapes. */
     private static final List<String> KEYS = List.of("a", "a\0", "ab", "b", "rare");
 
     @TempDir

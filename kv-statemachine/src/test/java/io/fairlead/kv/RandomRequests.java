@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Requests over few keys that lie close together, so that ends of ranges and successors of keys are met all the time. */
+/** Generates random requests on a few adjacent keys, so that they often hit range boundaries and successor keys. */
 final class RandomRequests {
     private static final long[] LEASES = {1, 2, -3};
 
@@ -88,12 +88,12 @@ final class RandomRequests {
         return put.build();
     }
 
-    /** One of a few leases, which mostly are there. */
+    /** Returns a random lease ID from a small set, so that the lease usually exists. */
     long lease() {
         return oneIn(60) ? 77 : LEASES[random.nextInt(LEASES.length)];
     }
 
-    /** A grant that outlives the test. */
+    /** Returns a random lease grant with a TTL too long to expire during a test. Some exceed the maximum TTL. */
     LeaseGrantRequest grant() {
         long seconds = oneIn(20) ? 9_000_000_001L : 5_000 + random.nextInt(3);
         return LeaseGrantRequest.newBuilder().setID(lease()).setTTL(seconds).build();
@@ -139,7 +139,7 @@ final class RandomRequests {
         return range.build();
     }
 
-    /** A transaction of a form that a door would let through. */
+    /** Returns a random transaction that passes request validation. */
     TxnRequest txn(long newest, long compacted) {
         while (true) {
             TxnRequest txn = txn(newest, compacted, 3).build();
@@ -149,7 +149,7 @@ final class RandomRequests {
         }
     }
 
-    /** A transaction that a door may refuse. */
+    /** Returns a random transaction that may be invalid. */
     TxnRequest.Builder txn(long newest, long compacted, int depth) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -193,7 +193,7 @@ final class RandomRequests {
         return compare.build();
     }
 
-    /** Mostly a revision that can be read. */
+    /** Returns a random revision that is usually readable, but sometimes compacted or in the future. */
     long revision(long newest, long compacted) {
         long oldest = Math.max(1, compacted);
         return oldest - 1 + random.nextInt((int) (newest - oldest) + 3);

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the first released format holds opens whole, and can do everything from then on. The sample was written by that
- * release: 21 keys, one of them with a large value, one deleted, compacted at 30, with an alarm; it has no leases.
+ * Tests that a store in the first released format opens without data loss and supports leases afterwards. That release
+ * wrote the sample: 21 keys (one with a large value, one deleted), a compaction at revision 30, an alarm and no leases.
  */
 class ReleasedStoreTest {
-    /** What the release itself said. */
+    /** The store hash that the first release computed for the sample. */
     private static final long HASH = -1825547684065854108L;
 
     private static final long INDEX = 44;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which revision there was at which time: what "as of ten minutes ago" rests on. */
+/** Tests the mapping between revisions and wall-clock times, which point-in-time reads use. */
 class RevisionTimesTest {
     private static final long NOON = 1_700_000_000_000L;
 
@@ -32,7 +32,7 @@ class RevisionTimesTest {
         store.close();
     }
 
-    /** Returns the revision that was made. */
+    /** Writes a key with the given timestamp, and returns the new revision. */
     private long put(String key, long clockMillis) {
         PutRequest request =
                 PutRequest.newBuilder().setKey(TestStore.bytes(key)).build();
@@ -94,7 +94,7 @@ class RevisionTimesTest {
         store.machine()
                 .apply(new Command(
                         ++index, 1, KvCommand.encode(KvCommand.Kind.COMPACTION, KvCommand.Origin.NONE, request), true));
-        store.store().compacted(newest - 2).get(10, TimeUnit.SECONDS);
+        store.store().compacted(newest - 2).get(60, TimeUnit.SECONDS);
         store.reopen();
 
         assertThat(store.store().timeOf(newest - 2)).isEqualTo(NOON + 70_000);

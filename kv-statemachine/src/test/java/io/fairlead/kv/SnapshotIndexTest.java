@@ -17,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A snapshot at index 5, whose last command has index 2, is checked before it replaces a store. */
+/**
+ * Tests that a snapshot's index is verified before the snapshot replaces the store. The sample snapshot is taken at
+ * index 5, and its last command has index 2.
+ */
 class SnapshotIndexTest {
     private TestStore receiver;
     private Path files;

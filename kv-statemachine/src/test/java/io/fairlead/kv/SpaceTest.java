@@ -28,9 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How full the store may be, and how much history it keeps, on three members in virtual time. */
+/** Tests the storage quota and auto-compaction on three members, in virtual time. */
 class SpaceTest {
-    /** Half a value above a whole number of values, so that a flush does not decide whether the last one fits. */
+    /**
+     * The quota is 23.5 times the value size, so that small size changes caused by a flush do not affect how many
+     * values fit.
+     */
     private static final long QUOTA_BYTES = (23 << 20) + (512 << 10);
 
     private static final int VALUE_BYTES = 1 << 20;
@@ -74,7 +77,7 @@ class SpaceTest {
             }
             assertThat(propose(KvCommand.Kind.PUT, put).isError()).isFalse();
         }
-        throw new AssertionError("it takes 100 MiB");
+        throw new AssertionError("the quota admitted 100 MiB");
     }
 
     private void compact() {
@@ -93,7 +96,8 @@ class SpaceTest {
 
         assertThat(cluster.get(quota.refuse(put("big/next", VALUE_BYTES))).error())
                 .isEqualTo(KvError.NO_SPACE);
-        cluster.pass(Duration.ofMinutes(1)); // The alarm stands as long as there is no room for what was refused.
+        // The alarm stays active while the rejected write would still exceed the quota.
+        cluster.pass(Duration.ofMinutes(1));
         assertThat(propose(KvCommand.Kind.PUT, put("small", 1)).error()).isEqualTo(KvError.NO_SPACE);
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(bytes("big/"))
@@ -103,7 +107,7 @@ class SpaceTest {
         assertThat(propose(KvCommand.Kind.DELETE_RANGE, delete).isError()).isFalse();
         compact();
 
-        cluster.await("room", () -> cluster.member(3).machine.store().alarms().isEmpty());
+        awaitAlarmCleared();
         assertThat(quota.admits(KvCommand.Kind.PUT, put("small", 1))).isTrue();
         assertThat(propose(KvCommand.Kind.PUT, put("small", 1)).isError()).isFalse();
     }
@@ -137,7 +141,13 @@ class SpaceTest {
         return cluster.member(3).machine.store().alarms();
     }
 
-    private void raiseFeatureLevel() {
+    /** Advances virtual time until the alarm is cleared. The deadline is in real time, as RocksDB's work is. */
+private void awaitAlarmCleared() {
+long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+while (!alarms().isEmpty() && System.nanoTime() - deadline < 0) { cluster.pass(Duration.ofMillis(10)); }
+assertThat(alarms()).isEmpty(); }
+
+private void raiseFeatureLevel() {
         propose(
                 KvCommand.Kind.RAISE_FEATURE_LEVEL,
                 RaiseFeatureLevelRequest.newBuilder()
@@ -169,7 +179,7 @@ class SpaceTest {
         try (Quota other = quotaOf(1, QUOTA_BYTES)) {
             deleteAndCompact();
 
-            cluster.await("the alarm is cleared", () -> alarms().isEmpty());
+            awaitAlarmCleared();
             assertThat(other.admits(KvCommand.Kind.PUT, put("small", 1))).isTrue();
         }
         assertThat(cluster.member(3).machine.store().alarmOrigins()).isEmpty();
@@ -276,7 +286,7 @@ class SpaceTest {
         putEveryMinute(10);
 
         assertThat(cluster.member(3).machine.store().compactedRevision())
-                .as("none")
+                .as("compacted revision")
                 .isNegative();
     }
 }

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A state machine with the log position that Raft would give it. */
+/** Wraps a state machine for tests, and assigns log indexes to commands as Raft would. */
 final class TestStore implements AutoCloseable {
     static final ResponseHeader HEADER = ResponseHeader.getDefaultInstance();
 
@@ -72,7 +72,7 @@ final class TestStore implements AutoCloseable {
             order.add(position);
         });
         if (!order.equals(order.stream().sorted().toList()) || order.size() != results.length) {
-            throw new AssertionError("answered in this order: " + order);
+            throw new AssertionError("results are missing or out of order: " + order);
         }
         return Arrays.asList(results);
     }
@@ -125,7 +125,7 @@ final class TestStore implements AutoCloseable {
         machine = KvStateMachine.open(directory, options);
     }
 
-    /** Loses what is only in memory. */
+    /** Simulates a crash by reopening the store without flushing it. */
     void crash() {
         machine.closeWithoutFlush();
         machine = KvStateMachine.open(directory, options);

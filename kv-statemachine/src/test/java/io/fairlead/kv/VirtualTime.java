@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** A clock that moves when it is told to, and runs all workers' tasks in the order of their times on the way. */
+/** A manually advanced clock that runs the tasks of all its workers in the order of their scheduled times. */
 public final class VirtualTime implements Clock {
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
@@ -18,12 +18,12 @@ public final class VirtualTime implements Clock {
 
     private record Task(long atNanos, long number, Machine machine, Runnable work) {}
 
-    /** Workers that stand still together. */
+    /** The workers of one simulated process, which are paused and resumed together. */
     public final class Machine implements Workers {
         private final List<Runnable> missed = new ArrayList<>();
         private boolean paused;
 
-        /** How long a task waits that is submitted without a delay. */
+        /** The simulated queueing delay of tasks that are submitted for immediate execution. */
         long queueNanos;
 
         void pause() {

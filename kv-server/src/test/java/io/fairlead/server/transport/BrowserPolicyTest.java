@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which requests of browsers, programs and reverse proxies a member accepts by default. */
+/** Tests which requests from browsers, other clients and reverse proxies a member accepts by default. */
 class BrowserPolicyTest {
     private static final String GET = "GET /version HTTP/1.1|";
     private static final String LOCAL = "Host: 127.0.0.1:PORT|";

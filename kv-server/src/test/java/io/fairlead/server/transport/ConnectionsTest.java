@@ -44,7 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients may do to a connection, and how one ends. */
+/** Tests HTTP/2 client connections: stream limits, pings, keepalive and graceful shutdown. */
 class ConnectionsTest {
     private final Set<String> threads = ConcurrentHashMap.newKeySet();
     private final Queue<Reply> waiting = new ConcurrentLinkedQueue<>();
@@ -138,7 +138,7 @@ class ConnectionsTest {
         }
     }
 
-    /** A client that has said hello, and reads nothing by itself. */
+    /** Opens a socket and sends the HTTP/2 preface and settings. The socket does not respond to pings. */
     private static Socket speakHttp2(int port) throws IOException {
         Socket client = new Socket(InetAddress.getLoopbackAddress(), port);
         client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -194,7 +194,7 @@ class ConnectionsTest {
 
         try (Socket vanished = speakHttp2(port);
                 InputStream in = vanished.getInputStream()) {
-            assertThat(in.readAllBytes()).isNotEmpty(); // returns when the server closes
+            assertThat(in.readAllBytes()).isNotEmpty(); // The read returns when the server closes the connection.
         }
         get(vertx.close());
     }
@@ -216,7 +216,7 @@ class ConnectionsTest {
 
         await().until(() -> pings.get() > 10);
         assertThat(closed).hasValue(0);
-        get(client.close()); // until here the client must be referred to, or Vert.x closes it
+        get(client.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
         get(vertx.close());
     }
 

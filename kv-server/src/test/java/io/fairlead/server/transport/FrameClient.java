@@ -22,20 +22,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A front end with methods of a test behind it, and clients that speak to it frame by frame. */
+/** Starts a transport server with test methods, and provides HTTP/2 clients that send it raw gRPC frames. */
 final class FrameClient {
     static final int MAX_MESSAGE_BYTES = 1 << 20;
     static final Duration ELECTION_TIMEOUT = Duration.ofMillis(20);
 
     private final Vertx vertx = Vertx.vertx();
-    /** Vert.x closes clients that the garbage collector finds. */
+    /** Keeps the clients referenced, because Vert.x closes clients that are garbage collected. */
     private final Queue<HttpClient> clients = new ConcurrentLinkedQueue<>();
 
     private final Queue<String> pages = new ConcurrentLinkedQueue<>();
     private final int port;
     private final TransportServer frontEnd;
 
-    /** An answer: body, and the gRPC status wherever it stands. */
+    /** A response body with its gRPC status, which comes from either the headers or the trailers. */
     record Answer(Buffer body, String status, String message) {}
 
     FrameClient(Rpcs rpcs, BooleanSupplier hasLeader) throws Exception {
@@ -61,7 +61,7 @@ final class FrameClient {
         return frontEnd;
     }
 
-    /** The paths of requests that were no gRPC calls. */
+    /** Returns the paths of the received requests that were not gRPC calls. */
     Queue<String> pages() {
         return pages;
     }
@@ -89,9 +89,9 @@ final class FrameClient {
                 .exceptionHandler(reset -> {});
     }
 
-    /** Sends a request in pieces, and waits for its answer. */
+    /** Sends a request in the given pieces, and waits for the response. */
     static Answer call(HttpClientRequest request, Buffer... pieces) throws Exception {
-        // To be asked for before the request is sent, or parts of the answer could be missed.
+        // Attach the handler before sending the request, so that no part of the response is missed.
         Future<Answer> answer = request.response()
                 .compose(response -> response.body().map(body -> {
                     boolean early = response.headers().contains("grpc-status");

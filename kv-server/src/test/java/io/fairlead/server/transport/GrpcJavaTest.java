@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams as the client library sees them that most Java programs use. */
+/** Tests streaming calls with the grpc-java client. */
 class GrpcJavaTest {
     private static final int COUNT = 2000;
 
@@ -40,7 +40,7 @@ class GrpcJavaTest {
     private FrameClient frames;
     private ManagedChannel channel;
 
-    /** Says everything back, and ends when its client does. */
+    /** Echoes every request, and ends the stream when the client half-closes it. */
     private final class Echo implements Requests<PutRequest> {
         private final Responses responses;
 
@@ -64,7 +64,7 @@ class GrpcJavaTest {
         }
     }
 
-    /** What a client received, and how its call ended. */
+    /** Records the responses and the final status of a call. */
     private static final class Received implements StreamObserver<PutRequest> {
         private final List<PutRequest> messages = Collections.synchronizedList(new ArrayList<>());
         private final CompletableFuture<Status> status = new CompletableFuture<>();

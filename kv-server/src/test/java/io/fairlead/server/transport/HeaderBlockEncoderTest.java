@@ -13,7 +13,9 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Headers that are repeated have the bytes that the encoder would have made, however small the client's table is. */
+/**
+ * Tests that cached header blocks equal the output of Netty's HPACK encoder for any size of the client's header table.
+ */
 class HeaderBlockEncoderTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 50, 70, 110, 200, 4096})

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What probes read, of a member that is well and of one that has lost its cluster. */
+/** Tests the health endpoints of a healthy member and of a member without a quorum. */
 class HealthEndpointsTest {
     private static OneMember member;
     private static OneMember alone;
@@ -98,7 +98,7 @@ class HealthEndpointsTest {
         assertThat(exitCodeOfProbe(alone.url() + "/livez")).isZero();
         assertThat(exitCodeOfProbe(alone.url() + "/readyz")).isOne();
         assertThat(exitCodeOfProbe("http://127.0.0.1:" + FreePort.next() + "/livez"))
-                .as("nobody is there")
+                .as("no server listens on the port")
                 .isOne();
     }
 

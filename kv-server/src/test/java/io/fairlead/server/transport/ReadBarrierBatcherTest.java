@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads share a barrier, but never one that began before they came. */
+/** Tests that reads share a read barrier, but never one that started before they arrived. */
 class ReadBarrierBatcherTest {
     private final EventExecutor loop = new DefaultEventExecutor();
     private final ReadBarrierBatcher barriers = new ReadBarrierBatcher(loop);
@@ -84,6 +84,6 @@ class ReadBarrierBatcherTest {
 
     private void inOneTurn(Runnable reads) {
         loop.submit(reads).syncUninterruptibly();
-        loop.submit(() -> {}).syncUninterruptibly(); // behind what that has left for the end of its turn
+        loop.submit(() -> {}).syncUninterruptibly(); // Also wait for the tasks that the first one has queued.
     }
 }

@@ -15,7 +15,7 @@ class RequestAdmissionTest {
     private static final int START = RequestAdmission.PROOF_BYTES;
 
     private final ManualTimers time = new ManualTimers();
-    /** Admits 6 MiB of large requests. */
+    /** A memory budget that admits 6 MiB of large requests at a time. */
     private final MemoryBudget budget = new MemoryBudget(32 * MIB, time::nanoTime);
 
     private final RequestAdmission admission = new RequestAdmission(budget, time);

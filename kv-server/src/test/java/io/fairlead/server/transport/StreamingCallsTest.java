@@ -35,13 +35,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streaming calls, frame by frame: pieces, windows, readers that stop, and every way in which a call ends. */
+/** Tests streaming gRPC calls at the frame level: fragmentation, flow control, stalled readers and termination. */
 class StreamingCallsTest {
     private final BlockingQueue<Served> calls = new LinkedBlockingQueue<>();
     private volatile boolean hasLeader = true;
     private FrameClient frames;
 
-    /** The server's end of one call. */
+    /** The server side of one streaming call. */
     private static final class Served implements Requests<PutRequest> {
         private final Caller caller;
         private final Responses responses;
@@ -70,7 +70,7 @@ class StreamingCallsTest {
         }
     }
 
-    /** The client's end of one call. */
+    /** The client side of one streaming call. */
     private static final class Opened {
         private final HttpClientRequest request;
         private final HttpClientResponse response;
@@ -174,7 +174,7 @@ class StreamingCallsTest {
 
     @Test
     void headers_come_before_there_is_a_message() throws Exception {
-        Opened call = open(); // waits for them
+        Opened call = open(); // Opening the call waits for the response headers.
 
         assertThat(call.response.getHeader("content-type")).isEqualTo("application/grpc");
         assertThat(served().caller.address()).contains("127.0.0.1");

@@ -57,7 +57,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls with one answer, frame by frame: what no client library sends, and what windows do to answers. */
+/** Tests unary gRPC calls at the frame level, including malformed requests and flow control. */
 class UnaryCallsTest {
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
     private final UnfinishedMessage unfinished = new UnfinishedMessage();
@@ -279,13 +279,13 @@ class UnaryCallsTest {
     @Test
     void an_answer_to_a_client_that_gave_up_is_dropped() throws Exception {
         HttpClient client = frames.client(new Http2Settings().setInitialWindowSize(10));
-        for (String key : new String[] {"before", "behind"}) {
+        for (String key : new String[] {"before", "after"}) {
             HttpClientRequest request = request(client, "Later");
             request.end(framed(put(key)));
             Waiting call = waiting(key);
-            if (key.equals("behind")) {
+            if (key.equals("after")) {
                 call.reply().send(new byte[1000]);
-                get(request.response()); // its headers are here, its body waits for the window
+                get(request.response()); // The headers have arrived, but flow control blocks the body.
             }
             get(request.reset());
             await().until(() -> call.caller().hasGivenUp());
@@ -372,11 +372,11 @@ class UnaryCallsTest {
         Buffer answer = call(request, whole).body();
 
         assertThat(answer.getBuffer(0, whole.length())).isEqualTo(whole);
-        assertThat(answer.getByte(whole.length())).isEqualTo((byte) 0x80); // trailers come in the body
+        assertThat(answer.getByte(whole.length())).isEqualTo((byte) 0x80); // gRPC-Web sends trailers in the body.
         assertThat(answer.getString(whole.length() + 5, answer.length())).contains("grpc-status:0");
     }
 
-    /** What it would become has no bound. */
+    /** Compressed messages are rejected, because their decompressed size is unbounded. */
     @Test
     void a_browser_does_not_send_compressed_messages() throws Exception {
         HttpClientRequest request = request(frames.client(), "Echo")

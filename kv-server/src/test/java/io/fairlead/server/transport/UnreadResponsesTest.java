@@ -12,7 +12,7 @@ class UnreadResponsesTest {
     private static final int MIB = 1 << 20;
 
     private final ManualTimers time = new ManualTimers();
-    /** Allows 3 MiB for one client. */
+    /** A memory budget that allows 3 MiB of unread responses per client. */
     private final MemoryBudget budget = new MemoryBudget(32 * MIB, time::nanoTime);
 
     private final UnreadResponses responses = new UnreadResponses(budget, time);

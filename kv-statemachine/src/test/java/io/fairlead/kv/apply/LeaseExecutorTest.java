@@ -18,11 +18,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A crash in the middle of a command that takes several commits. */
+/** Tests a crash during a lease revocation that needs several commits. */
 class LeaseExecutorTest {
     private static final int KEYS = 25_000;
 
-    /** So many of them are nodes of ZooKeeper's tree, of which each thousand takes a commit. */
+    /** The number of keys that are ZooKeeper nodes. Deleting them takes one commit per 1,000 nodes. */
     private static final int NODES = 5_000;
 
     @TempDir
@@ -52,7 +52,7 @@ class LeaseExecutorTest {
         private static final long serialVersionUID = 1L;
     }
 
-    /** A store whose commits are on disk at once. */
+    /** A store that flushes every commit to disk, and simulates a crash after a given number of commits. */
     private final class Store implements AutoCloseable {
         final KvDatabase db;
         final Views views = new Views();

@@ -36,7 +36,7 @@ class KeyRangesTest {
                 .isTrue();
     }
 
-    /** Letters stand for all keys between them and the next, so that a set of letters is a model of ranges. */
+    /** Each letter represents all keys up to the next letter, so a set of letters models a union of ranges. */
     @RepeatedTest(50)
     void covers_what_is_in_one_of_them_and_nothing_else(RepetitionInfo repetition) {
         Random random = new Random(repetition.getCurrentRepetition());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damaged files are refused with words that say what is wrong. */
+/** Tests that corrupt bbolt files are rejected with a message that describes the corruption. */
 class BoltFileTest {
     private static final int PAGE = Format.PAGE_BYTES;
 
@@ -27,7 +27,7 @@ class BoltFileTest {
 
     private Path path;
     private byte[] file = {};
-    /** The root of the only bucket, a branch. */
+    /** The file offset of the only bucket's root page, which is a branch page. */
     private int root;
 
     @BeforeEach
@@ -165,7 +165,7 @@ class BoltFileTest {
         }
     }
 
-    /** Bytes of values may change unseen: the digest of a snapshot is for these. */
+    /** Reading may succeed, because only the snapshot's SHA-256 digest detects corruption inside values. */
     @Property(seed = "1", tries = 200)
     void whatever_is_damaged_the_end_is_reached(@ForAll long seed) throws IOException {
         Random random = new Random(seed);

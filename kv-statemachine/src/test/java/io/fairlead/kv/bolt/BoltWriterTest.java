@@ -14,7 +14,10 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is written can be read, and has the form that bbolt's own checks and deletions ask for. */
+/**
+ * Tests that written bbolt files can be read back, and have the page structure that bbolt's checks and deletions
+ * require.
+ */
 class BoltWriterTest {
     @TempDir
     Path directory;
@@ -63,7 +66,10 @@ class BoltWriterTest {
         assertThatThrownBy(writer::finish).hasMessageContaining("measured");
     }
 
-    /** Every page is used once, and every branch has two children at least: bbolt stops where one has not. */
+    /**
+     * Checks that every page is used exactly once, and that every branch page has at least two children, as bbolt
+     * requires.
+     */
     private static final class PageCheck {
         private final byte[] file;
         private final BitSet used = new BitSet();
@@ -82,7 +88,7 @@ class BoltWriterTest {
             int page = (int) id * Format.PAGE_BYTES;
             for (int i = 0; i <= Format.getInt(file, page + 12); i++) {
                 assertThat(used.get((int) id + i))
-                        .as("page %s is used before", id + i)
+                        .as("page %s is already in use", id + i)
                         .isFalse();
                 used.set((int) id + i);
             }

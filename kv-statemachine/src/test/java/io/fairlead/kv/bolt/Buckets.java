@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Buckets with random records, written to files and read from them. */
+/** In-memory bbolt buckets that tests can fill with random records, write to a file and read back. */
 final class Buckets {
     private final Map<String, Map<byte[], byte[]>> buckets = new TreeMap<>();
 
-    /** Keys and values of every length that matters, mostly short ones. */
+    /** Creates random buckets. Most keys and values are short, but some records span several pages. */
     static Buckets random(Random random, int maxRecords) {
         Buckets made = new Buckets();
         for (int i = random.nextInt(5); i >= 0; i--) {

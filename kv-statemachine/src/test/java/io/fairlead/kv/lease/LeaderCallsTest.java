@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every lease request ends: with its own response, or with an error within the timeout. */
+/**
+ * Tests that every lease request to the leader completes, either with its own response or with an error within the
+ * timeout.
+ */
 class LeaderCallsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ROUND = Duration.ofMillis(5);
@@ -50,7 +53,10 @@ class LeaderCallsTest {
             time,
             TIMEOUT.toNanos());
 
-    /** The remaining time is 1 for a renewal and 0 otherwise. The granted time is the ID of the lease. */
+    /**
+     * Builds a fake response that identifies each request: the remaining TTL is 1 for a renewal and 0 for a query, and
+     * the granted TTL is the lease ID.
+     */
     private static CompletionStage<ByteBuffer> respond(Question question) {
         ByteBuffer response = question.newAnswer();
         for (int i = 0; i < question.size(); i++) {

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When leases are due, beside a plain map that says the same. */
+/** Tests the table that tracks when leases are due for expiry or a checkpoint. */
 class LeaseTimesTest {
     private final LeaseTimes times = new LeaseTimes(42);
 
-    /** Writes down what it is shown. */
+    /** Records the expiries and checkpoints that the lease table reports. */
     private static final class Seen implements LeaseTimes.Visitor {
         final List<Long> expired = new ArrayList<>();
         final Map<Long, Long> noted = new HashMap<>();
@@ -58,7 +58,7 @@ class LeaseTimesTest {
 
         assertThat(seen.noted).isEqualTo(Map.of(3L, 20L));
         assertThat(times.notedSeconds(times.find(3)))
-                .as("renewing it takes the note back")
+                .as("the checkpoint is recorded, so that a renewal can clear it")
                 .isEqualTo(20);
     }
 

@@ -26,7 +26,7 @@ class HotVersionsTest {
         return ("key-" + number).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** A value that says its revision in every byte. */
+    /** Encodes a key-value whose value repeats the low byte of its revision, so that a torn read is detectable. */
     private static byte[] keyValue(byte[] key, long mod, int valueBytes) {
         byte[] value = new byte[valueBytes];
         Arrays.fill(value, (byte) mod);
@@ -95,7 +95,7 @@ class HotVersionsTest {
         assertThat(hits).isBetween(8_000, 16_384);
     }
 
-    /** Of one key, its readers are in each other's way with nearly every write; of many, tables grow meanwhile. */
+    /** With one key, readers race with nearly every write. With many keys, the cache's tables grow during the reads. */
     @ParameterizedTest
     @ValueSource(ints = {1, 300})
     void readers_never_see_half_a_version_or_one_that_was_replaced_before_their_view(int keys) throws Exception {

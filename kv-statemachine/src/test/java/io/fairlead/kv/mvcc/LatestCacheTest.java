@@ -48,7 +48,7 @@ class LatestCacheTest {
         assertThat(cache.find(key)).isFalse();
     }
 
-    /** The first test vectors of the algorithm's authors for 128 bits: key 00..0f, inputs of length 0, 1 and 2. */
+    /** Uses the first reference test vectors of 128-bit SipHash: key 00..0f, and inputs of length 0, 1 and 2. */
     @Test
     void its_hash_is_siphash() {
         assertHash(0, "a3817f04ba25a8e66df67214c7550293");

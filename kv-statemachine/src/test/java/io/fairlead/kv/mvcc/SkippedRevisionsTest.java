@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A store was restored at revision 10 and continues at revision 14. */
+/** Tests the revision gap of a store that was restored at revision 10 and continues at revision 14. */
 class SkippedRevisionsTest {
     private final SkippedRevisions skipped = new SkippedRevisions(10, 14, false);
 
@@ -14,7 +14,7 @@ class SkippedRevisionsTest {
         assertThat(LongStream.range(1, 20).filter(skipped::contains)).containsExactly(11L, 12L, 13L);
     }
 
-    /** A watcher that starts at 11 has seen only restored revisions. */
+    /** A watcher that starts at revision 11 is accepted, because all revisions that it has seen were restored. */
     @Test
     void watcher_is_rejected_if_the_revision_before_its_start_was_skipped() {
         assertThat(LongStream.range(1, 20).filter(skipped::misleadFrom)).containsExactly(12L, 13L, 14L);

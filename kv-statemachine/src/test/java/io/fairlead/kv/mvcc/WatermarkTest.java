@@ -13,10 +13,10 @@ class WatermarkTest {
         floor.reach(5);
         CompletableFuture<Void> early = floor.reached(9);
 
-        floor.fail(new IllegalStateException("a damaged file"));
+        floor.fail(new IllegalStateException("corrupt file"));
 
         assertThat(early).isCompletedExceptionally();
-        assertThat(floor.reached(9)).as("one who comes behind the failure").isCompletedExceptionally();
+        assertThat(floor.reached(9)).as("a wait that starts after the failure").isCompletedExceptionally();
         assertThat(floor.reached(5)).isCompleted();
 
         floor.resume();

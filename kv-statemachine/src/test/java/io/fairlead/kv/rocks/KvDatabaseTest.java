@@ -11,12 +11,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What RocksDB does by itself with the store's files. */
+/**
+ * Tests the RocksDB behavior that the store relies on: background compaction, flushes, checkpoints and iterator bounds.
+ */
 class KvDatabaseTest {
     private static final KvOptions SMALL = new KvOptions(1 << 20, 1 << 20, 1 << 20, 1000, 1);
     private static final byte[] LAST = {'l'};
 
-    /** The result depends on the timing of RocksDB's flush thread. */
+    /** The number of repetitions for tests that race with RocksDB's flush thread. */
     private static final int ROUNDS = 10;
 
     @TempDir
@@ -33,7 +35,8 @@ class KvDatabaseTest {
 
             db.releaseSnapshot(db.snapshot());
 
-            // In the order in which a compaction passes through them.
+            // Check the pending, running and finished stages in that order, so that a concurrent compaction cannot be
+            // missed.
             assertThat(db.property("rocksdb.compaction-pending")).isZero();
             assertThat(db.property("rocksdb.num-running-compactions")).isZero();
             assertThat(tableFiles()).hasSize(1).isEqualTo(written);

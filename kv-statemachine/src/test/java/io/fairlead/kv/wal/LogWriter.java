@@ -9,14 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes one file of a log as an etcd does: zeros stand behind the last record. */
+/** Writes one write-ahead log file in etcd's format, padded with zeros after the last record. */
 final class LogWriter {
     private static final int FREE_BYTES = 4096;
 
     private final ByteArrayOutputStream file = new ByteArrayOutputStream();
     private final RunningChecksum checksum;
 
-    /** Goes on with the checksum of the file before. */
+    /** Starts a file that continues the running checksum of the previous file. */
     LogWriter(RunningChecksum checksum) {
         this.checksum = checksum;
         write(4, new byte[0]);

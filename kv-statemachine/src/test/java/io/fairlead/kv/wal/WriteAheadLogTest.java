@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the log of an etcd has that its database lacks. */
+/** Tests reading the entries of etcd's write-ahead log that its database has not applied yet. */
 class WriteAheadLogTest {
     @TempDir
     Path directory;

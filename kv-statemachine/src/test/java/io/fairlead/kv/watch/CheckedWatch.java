@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Compares every word that the watchers of a stream are told with the history. */
+/** A watch listener that checks every message on its stream against the expected history of changes. */
 final class CheckedWatch implements WatchListener {
     private final History history;
     private final Queue<WatchSpec> asked = new ArrayDeque<>();
@@ -26,7 +26,7 @@ final class CheckedWatch implements WatchListener {
         this.history = history;
     }
 
-    /** Where a watcher is in the history. */
+    /** Tracks one watcher's position in the expected history. */
     private final class Expected {
         final WatchSpec spec;
         final long first;
@@ -37,7 +37,7 @@ final class CheckedWatch implements WatchListener {
             this.first = first;
         }
 
-        /** The next change that it has to hear of; null if there is none yet. */
+        /** Returns the next change that the watcher must receive, or null if there is none yet. */
         @Nullable Entry peek() {
             while (next < history.entries().size()) {
                 Entry entry = history.entries().get(next);
@@ -54,7 +54,7 @@ final class CheckedWatch implements WatchListener {
         void hear(Event event) {
             Entry entry = peek();
             if (entry == null) {
-                throw new AssertionError("nobody made this change, or it was told before: " + event);
+                throw new AssertionError("unexpected or duplicate event: " + event);
             }
             boolean isPut = event.getType() == Event.EventType.PUT;
             String value = isPut ? event.getKv().getValue().toString(StandardCharsets.ISO_8859_1) : null;
@@ -69,11 +69,11 @@ final class CheckedWatch implements WatchListener {
             next++;
         }
 
-        /** Everything up to a revision has to be known. */
+        /** Asserts that the watcher has received all its events up to the given revision. */
         void checkKnows(long revision) {
             Entry entry = peek();
             assertThat(entry == null ? Long.MAX_VALUE : entry.revision())
-                    .as("the next change after %s that %s is told of", revision, spec)
+                    .as("first undelivered revision, which must be after %s, for %s", revision, spec)
                     .isGreaterThan(revision);
         }
     }
@@ -87,7 +87,7 @@ final class CheckedWatch implements WatchListener {
         mayMiss = true;
     }
 
-    /** From here on a compaction may overtake anybody. */
+    /** From now on, accepts that any watcher may be cancelled because its events were compacted. */
     void allowToMiss() {
         mayMiss = true;
     }
@@ -96,7 +96,7 @@ final class CheckedWatch implements WatchListener {
         closed = true;
     }
 
-    /** Nobody has missed anything. */
+    /** Asserts that all requested watchers were created and have received all their events up to the given revision. */
     void checkComplete(long revision) {
         if (!closed) {
             assertThat(asked).isEmpty();
@@ -106,7 +106,7 @@ final class CheckedWatch implements WatchListener {
 
     private void hear() {
         assertThat(closed).as("closed").isFalse();
-        assertThat(room--).as("room").isPositive();
+        assertThat(room--).as("listener capacity").isPositive();
     }
 
     private Expected watcher(long watchId) {
@@ -143,7 +143,7 @@ final class CheckedWatch implements WatchListener {
         Expected watcher = watcher(watchId);
         assertThat(told.events()).isNotEmpty();
         assertThat(told.encoded())
-                .as("what clients are sent")
+                .as("the bytes that a client receives")
                 .isEqualTo(WatchResponse.newBuilder()
                         .addAllEvents(told.events())
                         .build()

@@ -6,9 +6,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What writes mean, said plainly: the changes that watchers have to hear of. */
+/** A reference model of the store's history, which lists the events that watchers must receive. */
 final class History {
-    /** One change; no value for a deletion, no previous one for a new key. */
+    /** One change of a key. The value is null for a deletion, and the previous value is null for a new key. */
     record Entry(
             long revision,
             String key,
@@ -20,7 +20,7 @@ final class History {
     private long revision = 1;
     private long compacted = -1;
 
-    /** Begins a write; what follows belongs to it. */
+    /** Records the given changes under one new revision. The revision does not advance if nothing changes. */
     void write(Runnable changes) {
         int before = entries.size();
         revision++;

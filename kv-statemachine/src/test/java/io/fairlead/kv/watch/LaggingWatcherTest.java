@@ -22,11 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A watcher that reads from disk receives every event once and in order, or is told that the events are compacted. */
+/**
+ * Tests that a watcher that catches up from disk receives every event once and in order, or is cancelled as compacted.
+ */
 class LaggingWatcherTest {
     private static final String DISK = "kv-watch-disk";
 
-    /** No recent events stay in memory, a read from disk returns one revision, and three events fill the queue. */
+    /**
+     * Limits so small that no recent events stay in memory, each disk read returns one revision, and three events fill
+     * the queue.
+     */
     private static final Limits TINY = new Limits(3, 100);
 
     @TempDir
@@ -37,7 +42,7 @@ class LaggingWatcherTest {
     private WatchedStore store;
     private WatchStream stream;
 
-    /** The events of the key "a" that {@link #putA} has caused. */
+    /** The expected events for the key "a", as recorded by {@link #putA}. */
     private final List<String> written = new ArrayList<>();
 
     private long revision = 1;
@@ -48,7 +53,7 @@ class LaggingWatcherTest {
         stream = store.open(watch);
     }
 
-    /** A view that was not released keeps the database open and locked. */
+    /** Reopening the store detects leaked read views, because they keep the database open and locked. */
     @AfterEach
     void closeAndCheckThatAllViewsWereReleased() {
         store.close();
@@ -68,7 +73,7 @@ class LaggingWatcherTest {
         return watch.heard();
     }
 
-    /** The received events without the boundaries of their messages, and all other messages. */
+    /** Returns the received messages, with each batch of events split into single events. */
     private List<String> events(RecordedWatch listener) {
         workers.settle();
         return listener.heard().stream()
@@ -155,7 +160,7 @@ class LaggingWatcherTest {
         assertThat(events(watch)).containsExactly(revision + "+a=v");
     }
 
-    /** The member keeps a limited number of views for such watchers. */
+    /** The member retains only a limited number of pre-compaction read views for lagging watchers. */
     @Test
     void watcher_is_cancelled_without_a_gap_if_the_disk_is_slower_than_many_compactions() {
         create(WatchSpec.of(key("a"), 0));
@@ -170,7 +175,7 @@ class LaggingWatcherTest {
         workers.settle();
         workers.resume();
         workers.step();
-        workers.step(); // The first view is now free, so that one of a later event is kept.
+        workers.step(); // The first read view is now released, so a view can be retained for a later event.
         workers.pause(DISK);
         putOther();
         store.compact(revision);
@@ -185,7 +190,7 @@ class LaggingWatcherTest {
         assertThat(events.get(count)).isEqualTo("compacted 0 at " + (revision - 1));
     }
 
-    /** The view that is kept for the other watcher does not have the events before it. */
+    /** The read view that is retained for the first watcher lacks the older events that the second watcher needs. */
     @ParameterizedTest(name = "both watch the same key: {0}")
     @ValueSource(booleans = {false, true})
     void watcher_of_compacted_history_does_not_skip_to_a_view_that_is_kept_for_another(boolean sameKey) {

@@ -11,9 +11,9 @@ import net.jqwik.api.constraints.ByteRange;
 import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
-/** The tree finds the ranges that a walk over all of them finds. */
+/** Compares lookups in the index of watched ranges with a linear scan of all ranges. */
 class RangeIndexTest {
-    /** A range to be added, or to be removed if it is there. */
+    /** Builds a watcher group from two random bytes, which give the start and the length of its key range. */
     private static Group group(byte[] numbers) {
         byte[] from = key(numbers[0]);
         byte @Nullable [] to = numbers[1] == 0 ? null : key((byte) (numbers[0] + numbers[1]));

@@ -8,24 +8,24 @@ import io.fairlead.kv.proto.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes down what the watchers of a stream are told, a line for each message. */
+/** A watch listener that records each message as a line of text. */
 final class RecordedWatch implements WatchListener {
     private final List<String> heard = new ArrayList<>();
     private int room = Integer.MAX_VALUE;
     private boolean fails;
     private int dequeuedKeyBytes;
 
-    /** Takes so many more messages. */
+    /** Sets how many more messages this listener accepts before it reports that it is not ready. */
     void takeOnly(int messages) {
         room = messages;
     }
 
-    /** Fails when it is told the next time. */
+    /** Makes this listener throw an exception when it receives a message. */
     void failOnce() {
         fails = true;
     }
 
-    /** What was heard since this was asked before. */
+    /** Returns and clears the messages that were received since the previous call. */
     List<String> heard() {
         List<String> lines = List.copyOf(heard);
         heard.clear();
@@ -34,10 +34,10 @@ final class RecordedWatch implements WatchListener {
 
     private void hear(String line) {
         if (room-- <= 0) {
-            throw new AssertionError("not ready, and yet told: " + line);
+            throw new AssertionError("received a message while not ready: " + line);
         }
         if (fails) {
-            throw new IllegalStateException("told to fail");
+            throw new IllegalStateException("injected listener failure");
         }
         heard.add(line);
     }

@@ -10,7 +10,9 @@ import java.util.Queue;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Workers that run when they are told to, in an order that a seed decides, with a clock that is set by hand. */
+/**
+ * Deterministic workers for tests. The test runs their tasks and advances their clock, and a seed determines the order.
+ */
 final class SeededWorkers implements Workers {
     private final Random random;
     private final List<SeededWorker> workers = new ArrayList<>();
@@ -43,7 +45,7 @@ final class SeededWorkers implements Workers {
         return timers.size();
     }
 
-    /** Runs one task of some worker; returns false if there is none. */
+    /** Runs one task of a randomly chosen worker. Returns false if no task is runnable. */
     boolean step() {
         List<SeededWorker> busy = workers.stream()
                 .filter(worker -> !worker.tasks.isEmpty() && !worker.name.equals(paused))
@@ -58,16 +60,16 @@ final class SeededWorkers implements Workers {
         return true;
     }
 
-    /** Runs until nothing is left to do now. */
+    /** Runs tasks until none is runnable, without advancing the clock. */
     void settle() {
         for (int steps = 0; step(); steps++) {
             if (steps == 1_000_000) {
-                throw new AssertionError("the workers do not come to rest");
+                throw new AssertionError("the workers are still busy after 1,000,000 tasks");
             }
         }
     }
 
-    /** Lets time pass, and everything happen that was arranged for it. */
+    /** Advances the clock, and runs all timers and tasks that become due. */
     void pass(long nanos) {
         long end = now + nanos;
         settle();

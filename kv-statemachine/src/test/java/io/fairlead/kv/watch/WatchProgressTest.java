@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Progress reports are ordered with events, and requests for a revision stay pending until they are answered. */
+/**
+ * Tests that progress notifications are ordered with events, and that a progress request for a revision stays pending
+ * until that revision is reached.
+ */
 class WatchProgressTest {
     private static final KeyRange KEY = KeyRange.of("k".getBytes(UTF_8));
 

@@ -28,13 +28,16 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** Whatever happens to the store and to its watchers, each hears what the history says, once and in order. */
+/**
+ * Tests that each watcher receives its events exactly once and in order, under random operations on the store and the
+ * watchers.
+ */
 class WatchPropertyTest {
     private static final int STREAMS = 3;
     private static final int STEPS = 600;
     private static final String KEYS = "abcdef";
 
-    /** What can happen. */
+    /** The kinds of random operation. */
     enum Kind {
         PUT,
         DELETE,
@@ -53,7 +56,7 @@ class WatchPropertyTest {
         RESTART
     }
 
-    /** Something that happens, with numbers that say how exactly. */
+    /** A random operation, with two random numbers from which its arguments are derived. */
     record Step(Kind kind, int a, int b) {}
 
     private static List<Kind> kinds() {
@@ -83,7 +86,7 @@ class WatchPropertyTest {
         }
     }
 
-    /** A compaction overtook watchers who read on from disk and had not been slow. */
+    /** With this seed, a compaction runs while watchers that were never slow are reading from disk. */
     @Example
     void seeds_that_have_found_something() throws IOException {
         every_watcher_hears_what_the_history_says_once_and_in_order(1687);
@@ -160,7 +163,7 @@ class WatchPropertyTest {
             log(KvCommand.Kind.DELETE_RANGE, deleteRequest(from, to));
         }
 
-        /** Deletes the first keys and puts some of the others. */
+        /** Appends a transaction that deletes up to two of the lowest keys and puts some of the remaining keys. */
         private void txn(Step step) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             history.write(() -> {
@@ -225,7 +228,7 @@ class WatchPropertyTest {
             streams.set(number, store.open(watches.get(number)));
         }
 
-        /** Another member, which has applied everything, sends its store. */
+        /** Installs a snapshot from another store that has applied the whole log. */
         private void restore() throws IOException {
             try (WatchedStore other =
                     new WatchedStore(directory.resolve("other" + stores++), new SeededWorkers(0), limits)) {

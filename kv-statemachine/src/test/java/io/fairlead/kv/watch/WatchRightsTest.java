@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may watch what, while that changes. */
+/** Tests the authorization of watchers, including permission changes during a watch. */
 class WatchRightsTest {
     private static final long SECOND = 1_000_000_000;
 
@@ -26,7 +26,7 @@ class WatchRightsTest {
     private WatchedStore store;
     private WatchStream stream;
 
-    /** Rights to everything but one key. */
+    /** Permissions that allow every key except one. */
     private static final class Forbidden implements WatchRights {
         private long revision;
         private String key = "";

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several watchers on one stream: their options, their progress, and what is released when they end. */
+/** Tests several watchers on one stream: their options, progress notifications, and the release of their resources. */
 class WatchStreamTest {
     private static final KeyRange A = KeyRange.of("a".getBytes(US_ASCII));
     private static final KeyRange B = KeyRange.of("b".getBytes(US_ASCII));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watchers, each rule by itself. */
+/** Tests the basic behavior of watchers, one rule per test. */
 class WatchTest {
     private static final long PROGRESS_NANOS = WatchedStore.PROGRESS.toNanos();
     private static final int CROWD = Limits.USUAL.crowdMessages();
@@ -177,7 +177,7 @@ class WatchTest {
         assertThat(heard()).containsExactly("created 0 at 3", "0: 2+a=1 3+a=2(1) at 3");
 
         store.delete("a");
-        store.compact(4); // what the deletion ended is told all the same
+        store.compact(4); // The event must include the previous value despite this compaction.
 
         assertThat(heard()).containsExactly("0: 4-a(2) at 4");
     }
@@ -359,7 +359,7 @@ class WatchTest {
             puts[i] = put(putRequest("k" + i, "x".repeat(megabyte)));
         }
         store.txn(puts);
-        store.compact(2); // which ends nobody who was not slow
+        store.compact(2); // A compaction must not cancel watchers whose listener keeps up.
 
         List<String> heard =
                 heard().stream().map(line -> line.replaceAll("=x+", "")).toList();
@@ -388,7 +388,7 @@ class WatchTest {
         watch.takeOnly(0);
         store.put("k1", "1");
 
-        assertThat(workers.step()).as("anybody wakes").isFalse();
+        assertThat(workers.step()).as("the write wakes a worker").isFalse();
         assertThat(store.counts()).isEqualTo(new WatchCounts(0, 0, 0, 0));
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watchers that come while the store is written to, on threads of their own. */
+/** Tests watchers that are created during concurrent writes, using real threads. */
 class WatchThreadsTest {
     private static final int REVISIONS = 5000;
     private static final int WATCHERS = 200;
@@ -21,7 +21,7 @@ class WatchThreadsTest {
     @TempDir
     Path directory;
 
-    /** Each revision changes the one key, so a watcher has to hear of every revision. */
+    /** A listener that expects consecutive revisions, because every revision changes the watched key. */
     private static final class Counting implements WatchListener {
         private final long from;
         private final CountDownLatch done;
@@ -47,7 +47,7 @@ class WatchThreadsTest {
         public void changed(long watchId, WatchEvents events) {
             for (Event event : events.events()) {
                 if (event.getKv().getModRevision() != next) {
-                    throw new IllegalStateException("not " + next + " but " + event);
+                    throw new IllegalStateException("expected revision " + next + " but received " + event);
                 }
                 next++;
             }
@@ -84,14 +84,14 @@ class WatchThreadsTest {
                 if (next < WATCHERS && revision >= next * (REVISIONS / WATCHERS)) {
                     next++;
                     long from = random.nextBoolean() ? 0 : 2 + random.nextInt(revision);
-                    // Made by the thread that tells, so the writer goes on meanwhile.
+                    // The watch thread creates the watcher asynchronously, while this thread continues to write.
                     store.open(new Counting(from, done)).create(WatchSpec.of(key, from));
                 }
                 store.put("a", "1");
             }
 
             assertThat(done.await(1, TimeUnit.MINUTES))
-                    .as("all have heard everything")
+                    .as("all watchers received all events")
                     .isTrue();
         }
     }

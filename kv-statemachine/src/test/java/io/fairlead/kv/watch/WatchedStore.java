@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A store whose watchers run on workers of the test. */
+/** A test store that delivers watch events on workers supplied by the test. */
 final class WatchedStore implements AutoCloseable {
     static final Duration PROGRESS = Duration.ofMinutes(10);
 
@@ -58,7 +58,7 @@ final class WatchedStore implements AutoCloseable {
         return index;
     }
 
-    /** The next command stands behind this place of the log. */
+    /** Sets the last used log index. The next command gets the following index. */
     void setIndex(long last) {
         index = last;
     }
@@ -130,7 +130,7 @@ final class WatchedStore implements AutoCloseable {
         index = lastIncludedIndex;
     }
 
-    /** Ends as a crash does: what was not written to files yet comes from the log again. */
+    /** Closes the store without flushing, as in a crash. Unflushed entries must be replayed from the log. */
     @Override
     public void close() {
         machine.closeWithoutFlush();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is told of some keys, for people who ask. */
+/** Tests the diagnostic listing of the watchers of a key range. */
 class WatcherStatusTest {
     @TempDir
     Path directory;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** jetcd with a name and a password, against three real members that ask for them. */
+/** Tests jetcd with password authentication against a cluster of three processes. */
 @Tag("extended")
 class AuthenticatedClientsTest {
     private static final String ENDS_SOON = "--auth-token-ttl=2";
@@ -68,7 +68,7 @@ class AuthenticatedClientsTest {
             long before = get(ann.getKVClient().get(bytes("ann/"))).getHeader().getRevision();
             WatchOption all = WatchOption.builder()
                     .isPrefix(true)
-                    .withRevision(before + 1) // whenever jetcd gets round to it
+                    .withRevision(before + 1) // jetcd creates the watch asynchronously.
                     .build();
             ann.getWatchClient()
                     .watch(
@@ -81,7 +81,7 @@ class AuthenticatedClientsTest {
             for (int member = 0; member < cluster.size(); member++) {
                 cluster.kill(member);
                 cluster.start(member);
-                cluster.awaitServing(member); // longer than a token holds
+                cluster.awaitServing(member); // The restart takes longer than the token TTL.
                 get(ann.getKVClient().put(bytes("ann/" + (member + 1)), bytes("x")));
                 assertThat(seen.poll(60, TimeUnit.SECONDS)).isEqualTo("ann/" + (member + 1));
             }
@@ -119,7 +119,7 @@ class AuthenticatedClientsTest {
                     .hasMessageContaining("limit exceeded: 1 keys below ann/few/");
 
             limit(root, "prefix/ann/slow/", "requests=0");
-            // Each member knows of it when it has applied it.
+            // Each member enforces the limit only after it has applied the write.
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThatThrownBy(

@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A backup is complete or refused, and does not stop writes. */
+/** Tests that a backup is either complete or rejected, and never blocks writes. */
 class BackupSafetyTest {
     private final List<String> peers =
             List.of("http://127.0.0.1:" + FreePort.next(), "http://127.0.0.1:" + FreePort.next());

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Services, locks and elections of clients that are no Java, each in a process of its own, through the death of the
- * leader and of their own.
+ * Tests service registrations, locks and elections of non-Java etcd clients while the Raft leader and the client
+ * processes are killed.
  */
 @Tag("extended")
 class ClientProgramsTest {
@@ -57,7 +57,10 @@ class ClientProgramsTest {
         }
     }
 
-    /** Three serving members, started only if there is a client to try. */
+    /**
+     * Returns a running three-member cluster. It is started lazily, because the tests are skipped if no client is
+     * installed.
+     */
     private static ProcessCluster cluster() throws IOException {
         if (started == null) {
             started = new ProcessCluster(directory, 3);
@@ -73,7 +76,8 @@ class ClientProgramsTest {
                 ClientProgram.works(Map.of("ETCDCTL_API", "3"), List.of("etcdctl", "version")),
                 "etcdctl is not installed: apt-get install etcd-client");
         keepsServicesLocksAndElectionsWhenTheLeaderDies(cluster(), role -> switch (role.get(0)) {
-            // As with etcd, the watch ends with code 5 if it meets a member that has no leader. It then starts over.
+            // The script restarts the watch, because etcdctl exits with code 5 if its member has no leader, also
+            // against etcd.
             case "watch" -> List.of("sh", "-c", """
                         start=$(etcdctl get "$0" -w fields | sed -n 's/^"Revision" : //p')
                         while etcdctl watch --prefix --rev=$((start + 1)) "$0"; [ $? = 5 ]; do :; done
@@ -119,7 +123,8 @@ class ClientProgramsTest {
         elected.awaitLines("one");
         ClientProgram candidate = start(cluster, roles, "elect", "t/boss", "two");
 
-        // etcdctl ends if the member dies that it is just asking for a lease, or for its place in the line.
+        // Wait until the clients are queued, because etcdctl exits if its member dies while it requests a lease or
+        // joins the queue.
         awaitWaiting(cluster, "t/boss/");
         if (roles.command(List.of("lock", "")).get(0).equals("etcdctl")) {
             awaitWaiting(cluster, "t/lock/");
@@ -129,7 +134,7 @@ class ClientProgramsTest {
 
         assertThat(watcher.lines()).as("the service stays").doesNotContainSequence("DELETE", "t/service");
         assertThat(next.lines()).as("the lock is held").isEmpty();
-        assertThat(candidate.lines()).as("the elected leads on").isEmpty();
+        assertThat(candidate.lines()).as("the first candidate is still the leader").isEmpty();
         service.kill();
         holder.kill();
         elected.stop();
@@ -152,7 +157,7 @@ class ClientProgramsTest {
         return program;
     }
 
-    /** etcdctl does not say when its watch has begun: it has when it shows a write. */
+    /** Writes a key until the watcher prints it, because etcdctl does not report when its watch has started. */
     private static void awaitWatching(ProcessCluster cluster, ClientProgram watcher) {
         Awaitility.await("a watch begins")
                 .atMost(Duration.ofSeconds(60))
@@ -167,7 +172,7 @@ class ClientProgramsTest {
 
     private static void awaitWaiting(ProcessCluster cluster, String line) {
         try (Client client = cluster.client()) {
-            Awaitility.await("a second one stands in " + line)
+            Awaitility.await("a second contender is queued under " + line)
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> client
                                     .getKVClient()
@@ -192,7 +197,10 @@ class ClientProgramsTest {
                 .until(() -> !program.lines().isEmpty());
     }
 
-    /** Lets a whole TTL pass under the new leader: whoever still holds a lease then has renewed it there. */
+    /**
+     * Waits for a full TTL under the new leader, which proves that all remaining leases were renewed after the
+     * failover.
+     */
     private void awaitExpiryOfWhatIsNotRenewed(ProcessCluster cluster, ClientProgram watcher) {
         Awaitility.await("a new leader grants a lease")
                 .atMost(Duration.ofSeconds(60))
@@ -220,7 +228,7 @@ class ClientProgramsTest {
         return Map.of("NODE_PATH", NODE_CLIENTS.resolve("node_modules").toString());
     }
 
-    /** How a kind of client is started in a role. */
+    /** Builds the command line that runs a client in a given role: watch, serve, lock or elect. */
     private interface Roles {
         List<String> command(List<String> role);
     }

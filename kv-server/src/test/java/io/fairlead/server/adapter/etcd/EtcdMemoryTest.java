@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What etcd's clients make a member keep is charged to its memory budget. */
+/** Tests that memory held for etcd clients is charged to the member's memory budget. */
 class EtcdMemoryTest {
     private static final String LONG_KEY = "k".repeat(200_000);
 
@@ -68,7 +68,7 @@ class EtcdMemoryTest {
                         .isZero());
     }
 
-    /** Leaves memory only for clients that use little. */
+    /** Uses up 75% of one category of the memory budget, so that only small requests are still admitted. */
     private void fill(Use use) {
         MemoryBudget.Account other = memory.open(use);
         other.charge(memory.maxBytes(use) / 4 * 3);

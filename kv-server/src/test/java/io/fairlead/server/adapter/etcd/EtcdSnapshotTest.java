@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way from here to a real etcd, and what that one writes (Debian's packages {@code etcd-server, etcd-client}). */
+/**
+ * Tests migrating data to and from a real etcd. Requires the Debian packages {@code etcd-server} and
+ * {@code etcd-client}.
+ */
 @Tag("extended")
 class EtcdSnapshotTest {
     private static final int LEASE = 4711;
@@ -57,7 +60,7 @@ class EtcdSnapshotTest {
         assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed: apt-get install etcd-server etcd-client");
     }
 
-    /** Many keys, large ones, a lease, versions that are compacted away and others that are not. */
+    /** Writes test data: many small keys, some large values, a lease, and both compacted and retained versions. */
     private static void fill(Calls calls) {
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3_000).build();
@@ -161,7 +164,7 @@ class EtcdSnapshotTest {
                 assertThat(lease(theirs).getGrantedTTL()).isEqualTo(3_000);
                 assertThat(lease(theirs).getKeysList())
                         .containsExactlyInAnyOrderElementsOf(lease(ours).getKeysList());
-                delete(theirs, "a", "z"); // which bbolt's pages must bear
+                delete(theirs, "a", "z"); // A large deletion makes bbolt rebalance the restored pages.
                 assertThat(range(theirs, 0).getKvsList()).isEmpty();
             }
         }
@@ -201,7 +204,7 @@ class EtcdSnapshotTest {
         }
     }
 
-    /** What it has acknowledged in its last moments stands in its log, and not yet in its database. */
+    /** The last writes that etcd acknowledged are only in its write-ahead log, and not yet in its database. */
     @Test
     void a_member_of_ours_goes_on_where_an_etcd_was_killed() throws Exception {
         Path data = directory.resolve("etcd");

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * etcdctl (Debian's package {@code etcd-client}) prints against Fairlead what it printed against three members of etcd
- * 3.4.23 named n0, n1 and n2. To record it again, start those and run this test with
- * {@code -Detcdctl.record=http://127.0.0.1:2379}; the new transcript is in {@code target/transcript.txt}.
+ * Compares the output of etcdctl (Debian package {@code etcd-client}) against Fairlead with a transcript recorded
+ * against etcd 3.4.23. To record it again, start three etcd members named n0, n1 and n2, and run this test with
+ * {@code -Detcdctl.record=http://127.0.0.1:2379}. The new transcript is written to {@code target/transcript.txt}.
  */
 @Tag("extended")
 class EtcdctlTest {

@@ -42,11 +42,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the client port answers to bad requests: etcd's codes and texts, word for word, since clients compare them. */
+/** Tests that invalid requests fail with exactly etcd's status codes and messages, because clients compare them. */
 class InvalidRequestsTest {
     private static final int MAX_REQUEST_BYTES = 64 * 1024;
 
-    /** What etcd's dashboard and alerts are made of. */
+    /** The metrics that etcd's dashboard and alerts use. */
     private static final List<String> ETCD_SERIES = List.of(
             "\netcd_server_leader_changes_seen_total ",
             "\netcd_server_proposals_committed_total ",
@@ -285,7 +285,7 @@ class InvalidRequestsTest {
         try (InputStream in = socket.getInputStream()) {
             in.readAllBytes();
         } catch (IOException e) {
-            // It was reset, which is an end as well.
+            // A connection reset also counts as closed.
         }
     }
 
@@ -320,7 +320,7 @@ class InvalidRequestsTest {
         }
     }
 
-    /** Single sign-on and proxies add kilobytes; a connection by HTTP/2 takes as much. */
+    /** Single sign-on systems and proxies add kilobytes of headers. HTTP/1.1 must accept as much as HTTP/2. */
     @Test
     void long_headers_and_addresses_are_taken_over_http_1() throws Exception {
         HttpClient http =

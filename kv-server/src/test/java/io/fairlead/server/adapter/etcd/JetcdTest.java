@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** jetcd's watch, lease, lock and election against three real members, one of which is killed when it matters. */
+/** Tests jetcd's watches, leases, locks and elections against three member processes, while members are killed. */
 @Tag("extended")
 class JetcdTest {
     private static final int TTL_SECONDS = 5;
@@ -94,7 +94,7 @@ class JetcdTest {
         await("the service is found").until(() -> seen.contains("PUT services/greeter 10.0.0.7:80"));
 
         cluster.kill(cluster.leader());
-        // A third of the TTL lies between two renewals, so seven of them outlast it twice.
+        // jetcd renews three times per TTL, so seven renewals span two TTLs.
         int before = renewals.get();
         await("the service renews at the new leader").until(() -> renewals.get() >= before + 7);
         assertThat(seen).hasSize(1);
@@ -218,7 +218,7 @@ class JetcdTest {
         try {
             second.get(30, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            // The member that the call waited at is the killed one.
+            // The call was waiting on the killed member, so retry it.
             answer(() -> client.getElectionClient().campaign(bytes("boss"), secondLease, bytes("second")));
         }
         KeyValue leader =
@@ -226,7 +226,7 @@ class JetcdTest {
         assertThat(text(leader.getValue())).isEqualTo("second");
     }
 
-    /** What happens below a prefix from now on, as text. */
+    /** Watches a prefix, and returns the queue that receives a description of each event. */
     private Queue<String> watch(String prefix) throws Exception {
         Queue<String> seen = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> created = new CompletableFuture<>();
@@ -247,12 +247,12 @@ class JetcdTest {
                                         + text((put ? event.getKeyValue() : event.getPrevKV()).getValue()));
                             }
                         },
-                        error -> {}); // says that a connection broke; the watcher goes on by itself
+                        error -> {}); // jetcd reconnects the watcher after a connection error.
         created.get(30, TimeUnit.SECONDS);
         return seen;
     }
 
-    /** Creates the next keys; what a killed member leaves open is asked again, and can happen only once. */
+    /** Creates more keys. Each write is conditional, so it takes effect only once even if it is retried. */
     private void writeTo(List<String> written, int count) throws Exception {
         for (int i = 0; i < count; i++) {
             ByteSequence key = bytes("n/" + written.size());
@@ -265,7 +265,7 @@ class JetcdTest {
         }
     }
 
-    /** Asks until a member answers; for questions that may be asked twice. */
+    /** Retries a request until it succeeds. The request must be safe to repeat. */
     private static <T> T answer(Callable<CompletableFuture<T>> question) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (true) {

@@ -52,7 +52,9 @@ class KeepAliveStreamTest {
         assertThat(sent).containsExactly("0 for 10 s", "1 for 20 s", "end");
     }
 
-    /** So it is when another thread completes the stage while this one chains to it. */
+    /**
+     * Simulates a race in which another thread completes the renewal's stage while the stream attaches its callback.
+     */
     @Test
     void a_renewal_is_answered_though_the_copy_of_its_stage_is_done_later_than_the_stage() {
         CompletableFuture<Long> copy = new CompletableFuture<>();

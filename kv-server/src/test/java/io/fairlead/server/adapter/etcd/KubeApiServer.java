@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** A real kube-apiserver on loopback, and a client that is its administrator. */
+/** Runs a real kube-apiserver on the loopback interface, and sends it requests as an administrator. */
 final class KubeApiServer implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -45,7 +45,10 @@ final class KubeApiServer implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Starts it without waiting. Secrets bypass its watch cache, so that their lists and watches reach the store. */
+    /**
+     * Starts the API server without waiting until it is ready. Secrets bypass its watch cache, so their lists and
+     * watches reach the store.
+     */
     KubeApiServer(Path directory, Certificates certificates, String authority, List<String> members) throws Exception {
         certificates.sign("apiserver");
         Path certificate = certificates.crt("apiserver");
@@ -105,7 +108,7 @@ final class KubeApiServer implements AutoCloseable {
             try {
                 response.body().forEach(line -> events.add(parse(line)));
             } catch (UncheckedIOException ended) {
-                // The API server was stopped. If that was too early, events are missing.
+                // The API server has stopped. If it stopped too early, the test detects the missing events.
             }
         });
         reader.setDaemon(true);

@@ -31,7 +31,7 @@ class KubernetesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int OBJECTS = 60;
 
-    /** The first is read from the API server's watch cache, the second from the store. */
+    /** The tested resource types. ConfigMaps are read from the API server's watch cache, and Secrets from the store. */
     private static final List<String> KINDS = List.of("configmaps", "secrets");
 
     @Test
@@ -135,7 +135,10 @@ class KubernetesTest {
                 .statusCode();
     }
 
-    /** Deletes the last object after the first page. It must still be listed, because all pages have one revision. */
+    /**
+     * Lists objects page by page, and deletes the last object after the first page. That object must still be listed,
+     * because all pages are read at one revision.
+     */
     private static List<String> listInPages(KubeApiServer api, String kind) throws Exception {
         List<String> names = new ArrayList<>();
         String next = "";

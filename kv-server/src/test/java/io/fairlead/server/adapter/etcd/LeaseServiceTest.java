@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Leases over gRPC: etcd's answers, codes and texts. */
+/** Tests that the gRPC Lease service returns the same responses and errors as etcd. */
 class LeaseServiceTest {
     private static TestMember member;
 

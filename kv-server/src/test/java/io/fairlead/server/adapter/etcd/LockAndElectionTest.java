@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Locks and elections over gRPC: who waits, who is next, and what a client that gives up leaves behind. */
+/** Tests the gRPC Lock and Election services: queue order, cancellation and lease revocation. */
 class LockAndElectionTest {
     private static TestMember member;
 

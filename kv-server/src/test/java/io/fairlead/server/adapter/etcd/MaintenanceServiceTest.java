@@ -39,7 +39,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the scripts of operators call now and then. */
+/** Tests the gRPC Maintenance service: hashes, compaction, defragmentation and alarms. */
 class MaintenanceServiceTest {
     private static int hash(Calls calls) {
         HashResponse response = calls.call(
@@ -48,7 +48,7 @@ class MaintenanceServiceTest {
         return response.getHash();
     }
 
-    /** A member says what it is called when it has a leader, which is part of the store. */
+    /** Waits until the member has published its name, because that write changes the store. */
     private static void awaitName(Calls calls) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))

@@ -25,9 +25,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** RangeStream: put together, its messages are what Range answers. */
+/** Tests that the merged messages of a RangeStream call equal the response of Range. */
 class RangeStreamTest {
-    /** More than the windows between a client that does not read and the server hold. */
+    /** Enough keys to exceed the flow-control windows when the client does not read. */
     private static final int KEYS = 100;
 
     private static final int VALUE_BYTES = 60_000;

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots as clients fetch them. */
+/** Tests downloading snapshots through the Maintenance service. */
 class SnapshotTest {
-    /** More than the windows between a client that does not read and the server hold. */
+    /** Enough keys to exceed the flow-control windows when the client does not read. */
     private static final int KEYS = 100;
 
     private static final int VALUE_BYTES = 60_000;
@@ -74,7 +74,7 @@ class SnapshotTest {
                 SnapshotResponse.getDefaultInstance());
     }
 
-    /** Checks the messages and puts them together. */
+    /** Validates the chunks and the digest of a snapshot stream, and returns the assembled file. */
     private static byte[] whole(Iterator<SnapshotResponse> messages) throws Exception {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         long left = -1;
@@ -96,7 +96,7 @@ class SnapshotTest {
         return file.toByteArray();
     }
 
-    /** The keys of a file, with the lengths of their values. */
+    /** Returns the keys of a snapshot file, each with the length of its value. */
     private List<String> keys(byte[] file) throws IOException {
         Path path = directory.resolve("snapshot.db");
         Files.write(path, file);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Answers that are read while they are sent, and requests that wait for room. */
+/** Tests large responses that are streamed from the store, and large requests that wait for memory. */
 class StreamedResponsesTest {
     private static final int KEYS = 30;
     private static final int VALUE_BYTES = 1_000_000;

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * A terminal session: commands behind {@code $ }, and what they printed. Whatever differs from cluster to cluster
- * (ids, addresses, times, sizes) is replaced by words in capitals.
+ * A recorded terminal session: commands prefixed with {@code $ }, each followed by its output. Values that vary between
+ * clusters (IDs, addresses, times and sizes) are replaced by upper-case placeholders.
  */
 record Transcript(List<Step> steps) {
     private static final Pattern IDS_IN_JSON = Pattern.compile("\"(cluster_id|member_id|raft_term)\":\\d+");
@@ -24,7 +24,7 @@ record Transcript(List<Step> steps) {
     private static final Pattern STATUS =
             Pattern.compile("MEMBER, [0-9.]+, [0-9.]+ [kM]?B, (true|false), false, \\d+, \\d+, \\d+, ");
 
-    /** A command and its output; members answer in no particular order, so lines about several are sorted. */
+    /** A command and its output. Output that lists several members is sorted, because their order varies. */
     record Step(String command, List<String> output) {
         boolean isAboutAllMembers() {
             return command.contains("--cluster") || command.contains("member list");
@@ -60,17 +60,19 @@ record Transcript(List<Step> steps) {
         builder.environment().put("ETCDCTL_API", "3");
         builder.environment().put("ETCDCTL_ENDPOINTS", endpoints);
         builder.environment()
-                .put("ETCDCTL_DIAL_TIMEOUT", "50s"); // A command that gives up changes what the next ones see.
+                // Use long timeouts, because a command that times out changes the results of later commands.
+                .put("ETCDCTL_DIAL_TIMEOUT", "50s");
         builder.environment().put("ETCDCTL_COMMAND_TIMEOUT", "50s");
         Process process = builder.start();
         process.getOutputStream().close();
         if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new IllegalStateException("does not end: " + step.command);
+            throw new IllegalStateException("command timed out: " + step.command);
         }
         List<String> lines = new ArrayList<>();
         for (String line : Files.readAllLines(output, StandardCharsets.UTF_8)) {
-            boolean isOfTheShell = line.equals("Terminated"); // What some say when a signal ended their command.
+            // Some shells print "Terminated" when a signal kills their command.
+            boolean isOfTheShell = line.equals("Terminated");
             if (!isOfTheShell && !line.startsWith("{\"level\":\"warn\"")) {
                 lines.add(withoutIdentity(line));
             }

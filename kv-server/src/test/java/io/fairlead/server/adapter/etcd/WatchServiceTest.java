@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Watches over gRPC, message by message as etcd sends them. */
+/** Tests that the gRPC Watch service sends the same sequence of messages as etcd. */
 class WatchServiceTest {
     private static final int MAX_REQUEST_BYTES = 64 << 10;
 

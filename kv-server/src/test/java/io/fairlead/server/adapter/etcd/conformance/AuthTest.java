@@ -59,7 +59,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who gets in, and what they may do there. */
+/** Tests authentication and authorization. */
 class AuthTest extends ConformanceTest {
     private static final String SERVICE = "etcdserverpb.Auth/";
     private static final String NAMELESS = "etcdserver: user name is empty";
@@ -125,7 +125,7 @@ class AuthTest extends ConformanceTest {
                         AuthRoleDeleteResponse.getDefaultInstance());
     }
 
-    /** Whose password is the name. */
+    /** Adds a user whose password equals the user name. */
     private void addUser(String name) {
         root.call(
                 SERVICE + "UserAdd",

@@ -9,7 +9,7 @@ import io.fairlead.kv.proto.WatchResponse;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** What is left of the past after a compaction. */
+/** Tests reads and watches of past revisions after a compaction. */
 class CompactionTest extends ConformanceTest {
     private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 

@@ -11,7 +11,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When the comparisons of a transaction hold. */
+/** Tests the comparisons of a transaction. */
 class CompareTest extends ConformanceTest {
     CompareTest(Endpoint etcd) {
         super(etcd);
@@ -146,7 +146,7 @@ class CompareTest extends ConformanceTest {
                 .isTrue();
         assertThat(holds(
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setModRevision(1)))
-                .as("one for another target")
+                .as("an operand of another target is ignored")
                 .isFalse();
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 
-/** What every test here has: a server, and keys that no other test sees. */
+/** The base class of the conformance tests. It provides the server under test and a unique key prefix for each test. */
 @ParameterizedClass(name = "{0}", autoCloseArguments = false)
 @ArgumentsSource(Endpoints.class)
 @ExtendWith(FailureWithAddress.class)
@@ -35,21 +35,24 @@ abstract class ConformanceTest {
         prefix = etcd.nextPrefix();
     }
 
-    /** For what other users of a cluster would notice, or disturb. */
+    /**
+     * Skips the test unless the cluster is dedicated to testing. Use it for tests that affect, or are affected by,
+     * other clients.
+     */
     final void needsWholeCluster() {
-        assumeTrue(etcd.isDisposable(), "needs a cluster that is there for nothing else: -Ddestructive=true");
+        assumeTrue(etcd.isDisposable(), "requires a dedicated test cluster: -Ddestructive=true");
     }
 
     final ByteString key(String name) {
         return utf8(prefix + name);
     }
 
-    /** The end of the range that begins with {@code key("")}: all keys of this test. */
+    /** Returns the exclusive end of the range that contains all keys of this test. */
     final ByteString end() {
         return Endpoint.behind(prefix);
     }
 
-    /** The key as the test named it. */
+    /** Returns the key without this test's prefix. */
     final String name(KeyValue pair) {
         String key = pair.getKey().toStringUtf8();
         return key.startsWith(prefix) ? key.substring(prefix.length()) : key;
@@ -59,7 +62,7 @@ abstract class ConformanceTest {
         return pairs.stream().map(this::name).toList();
     }
 
-    /** Puts a value and says at which revision. */
+    /** Puts a value and returns the revision of the write. */
     final long put(String name, String value) {
         return etcd.put(putting(name, value)).getHeader().getRevision();
     }
@@ -72,27 +75,27 @@ abstract class ConformanceTest {
         return DeleteRangeRequest.newBuilder().setKey(key(name));
     }
 
-    /** Reads one key. */
+    /** Builds a range request for one key. */
     final RangeRequest.Builder one(String name) {
         return RangeRequest.newBuilder().setKey(key(name));
     }
 
-    /** Reads all keys of this test. */
+    /** Builds a range request for all keys of this test. */
     final RangeRequest.Builder all() {
         return one("").setRangeEnd(end());
     }
 
-    /** The pair that a key has now. */
+    /** Reads the current key-value pair of a key. */
     final KeyValue get(String name) {
         return etcd.range(one(name)).getKvs(0);
     }
 
-    /** Watches one key. */
+    /** Builds a watch request for one key. */
     final WatchCreateRequest.Builder watching(String name) {
         return WatchCreateRequest.newBuilder().setKey(key(name));
     }
 
-    /** Watches all keys of this test. */
+    /** Builds a watch request for all keys of this test. */
     final WatchCreateRequest.Builder watchingAll() {
         return watching("").setRangeEnd(end());
     }
@@ -101,7 +104,7 @@ abstract class ConformanceTest {
         return WatchRequest.newBuilder().setCreateRequest(watcher).build();
     }
 
-    /** The next events, in however many messages they come; there must not be more in the last one. */
+    /** Reads messages until {@code count} events have arrived, and asserts that they contain no additional events. */
     static List<Event> events(TestMember.Stream<WatchRequest, WatchResponse> stream, int count)
             throws InterruptedException {
         List<Event> events = new ArrayList<>();
@@ -112,7 +115,7 @@ abstract class ConformanceTest {
         return events;
     }
 
-    /** Waits until a key is put or deleted, also if that was after {@code revision} and before this call. */
+    /** Waits for a put or delete event on a key after {@code revision}. The event may precede this call. */
     final void awaitChange(String name, EventType type, long revision) throws InterruptedException {
         try (var stream = etcd.watch()) {
             stream.send(create(watching(name)

@@ -10,7 +10,7 @@ import io.grpc.Status;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a DeleteRange takes away. */
+/** Tests the DeleteRange call. */
 class DeleteTest extends ConformanceTest {
     DeleteTest(Endpoint etcd) {
         super(etcd);

@@ -17,7 +17,7 @@ import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Who leads, what it says, and who is next. */
+/** Tests the Election service: campaign, proclaim, observe and resign. */
 class ElectionTest extends ConformanceTest {
     private static final long PATIENCE_SECONDS = 60;
 

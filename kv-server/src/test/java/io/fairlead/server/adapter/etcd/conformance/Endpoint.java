@@ -55,9 +55,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 
-/** The server that is tested: its methods, and what has to be taken away at the end. */
+/** A client for one server under test. Closing it deletes the keys and leases that the tests created. */
 final class Endpoint implements AutoCloseable {
-    /** All that a test writes is behind this, then a name for the run, then a number for the test. */
+    /** The prefix of all test keys. It is followed by a unique ID of the run and the number of the test. */
     private static final String ROOT = "fairlead-conformance/";
 
     private final String run = ROOT + UUID.randomUUID() + "/";
@@ -70,7 +70,9 @@ final class Endpoint implements AutoCloseable {
     private Endpoint neighbour = this;
     private int tests;
 
-    /** Connects to {@code host:port}; {@code isDisposable} if the whole cluster is there for the tests. */
+    /**
+     * Connects to {@code host:port}. The flag {@code isDisposable} means that the cluster is dedicated to these tests.
+     */
     Endpoint(String name, String address, boolean isDisposable) {
         this.name = name;
         this.address = address;
@@ -100,12 +102,12 @@ final class Endpoint implements AutoCloseable {
         return calls;
     }
 
-    /** Another member of the same cluster if one was given, else the same member. */
+    /** Returns another member of the same cluster if one was configured, and otherwise this member. */
     Endpoint neighbour() {
         return neighbour;
     }
 
-    /** Finds the next one of the same cluster. */
+    /** Selects the next endpoint in the list that belongs to the same cluster as this one. */
     void meet(List<Endpoint> all) {
         long cluster = status().getHeader().getClusterId();
         int own = all.indexOf(this);
@@ -117,13 +119,13 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** What the keys of one more test begin with. */
+    /** Returns a new key prefix for the next test. */
     String nextPrefix() {
         tests++;
         return run + tests + "/";
     }
 
-    /** The end of the range of all keys that begin with {@code prefix}, whose last character is a slash. */
+    /** Returns the exclusive range end for all keys with the given prefix, which must end with a slash. */
     static ByteString behind(String prefix) {
         return TestMember.utf8(prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1));
     }
@@ -157,7 +159,7 @@ final class Endpoint implements AutoCloseable {
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
-    /** A lease that is revoked at the end, if it is still there. */
+    /** Grants a lease, and records it so that {@link #close} revokes it. */
     LeaseGrantResponse grant(long id, long ttl) {
         LeaseGrantResponse granted = calls.call(
                 "etcdserverpb.Lease/LeaseGrant",
@@ -275,7 +277,7 @@ final class Endpoint implements AutoCloseable {
         calls.close();
     }
 
-    /** What reports of failures call it. */
+    /** Returns the server's name and version for test reports. */
     @Override
     public String toString() {
         return name + " (" + release.major() + "." + release.minor() + "." + release.patch() + ")";

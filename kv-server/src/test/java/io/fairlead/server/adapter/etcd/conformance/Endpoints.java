@@ -21,8 +21,8 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 import org.opentest4j.TestAbortedException;
 
 /**
- * The servers to test: those of the property {@code endpoints}, else a member of ours and an etcd, if there is one on this
- * machine. They are connected or started once for all classes.
+ * Provides the servers listed in the system property {@code endpoints}. By default, it starts a Fairlead member, and an
+ * etcd if one is installed. All test classes share these servers.
  */
 final class Endpoints implements ArgumentsProvider {
     private static final String GIVEN = System.getProperty("endpoints", "");
@@ -40,7 +40,7 @@ final class Endpoints implements ArgumentsProvider {
                 .map(Arguments::of);
     }
 
-    /** What has to be closed behind the last class. */
+    /** The shared servers and connections, which are closed after the last test class. */
     static final class Opened implements AutoCloseable {
         private final Deque<Closeable> toClose = new ArrayDeque<>();
         private final List<Endpoint> endpoints = new ArrayList<>();
@@ -59,27 +59,27 @@ final class Endpoints implements ArgumentsProvider {
 
         private void connect(String address) {
             if (!HOST_AND_PORT.matcher(address).matches()) {
-                complaint = new AssertionError("not host:port, without TLS: " + address);
+                complaint = new AssertionError("expected host:port without TLS, but got: " + address);
                 return;
             }
             try {
                 add(address, address, Boolean.getBoolean("destructive"));
             } catch (StatusRuntimeException e) {
                 Throwable reason = e.getCause() == null ? e : e.getCause();
-                complaint = new AssertionError("no etcd answers at " + address + ": " + reason.getMessage(), e);
+                complaint = new AssertionError("cannot connect to " + address + ": " + reason.getMessage(), e);
             }
         }
 
         private void startServers() throws Exception {
             TestMember member = new TestMember();
             toClose.push(member::close);
-            add("our own member", "127.0.0.1:" + member.port(), true);
+            add("local Fairlead", "127.0.0.1:" + member.port(), true);
             if (EtcdProcess.isInstalled()) {
                 Path directory = Files.createTempDirectory("etcd");
                 toClose.push(() -> TestMember.delete(directory));
                 EtcdProcess etcd = new EtcdProcess(directory.resolve("data"));
                 toClose.push(etcd::close);
-                add("the etcd of this machine", etcd.address(), true);
+                add("local etcd", etcd.address(), true);
             }
         }
 
@@ -89,7 +89,10 @@ final class Endpoints implements ArgumentsProvider {
             endpoints.add(endpoint);
         }
 
-        /** One complaint about a server that is not there is enough, however many classes want it. */
+        /**
+         * Returns the endpoints. A connection error fails only the first test class, and the remaining classes are
+         * skipped.
+         */
         List<Endpoint> endpoints() {
             AssertionError first = complaint;
             if (first != null) {

@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The same calls as JSON. */
+/** Tests the etcd API through the JSON gateway. */
 class GatewayTest extends ConformanceTest {
     private final Web web;
 
@@ -23,7 +23,7 @@ class GatewayTest extends ConformanceTest {
         web = new Web(etcd.address());
     }
 
-    /** An object whose fields are given in turn with their values, texts in quotes. */
+    /** Builds a JSON object from alternating field names and values. */
     private static String json(Object... fields) {
         JsonObject object = new JsonObject();
         for (int i = 0; i < fields.length; i += 2) {
@@ -187,7 +187,7 @@ class GatewayTest extends ConformanceTest {
 
     @Test
     void base64_may_lack_its_padding_or_be_fit_for_addresses() throws Exception {
-        assumeTrue(etcd.release().has("3.6.0"), "older ones refuse it");
+        assumeTrue(etcd.release().has("3.6.0"), "older etcd versions accept only standard base64");
         ByteString key = key("~~~?");
         put("~~~?", "1");
         byte[] bytes = key.toByteArray();

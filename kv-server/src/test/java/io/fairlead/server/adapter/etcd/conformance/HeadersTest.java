@@ -8,7 +8,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What answers say of the member, the cluster and the store. */
+/** Tests the fields of response headers. */
 class HeadersTest extends ConformanceTest {
     HeadersTest(Endpoint etcd) {
         super(etcd);

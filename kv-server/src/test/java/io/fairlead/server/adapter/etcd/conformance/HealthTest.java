@@ -9,7 +9,7 @@ import io.fairlead.server.api.proto.health.HealthCheckResponse.ServingStatus;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** What load balancers and tools of gRPC ask. */
+/** Tests the standard gRPC health service, and the errors for unknown methods. */
 class HealthTest extends ConformanceTest {
     HealthTest(Endpoint etcd) {
         super(etcd);

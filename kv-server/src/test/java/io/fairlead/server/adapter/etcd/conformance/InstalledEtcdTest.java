@@ -6,7 +6,7 @@ import io.fairlead.server.EtcdProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whoever builds without an etcd is told that the tests of this package have run against our own member only. */
+/** Reports a skipped test if etcd is not installed, to show that the conformance tests ran only against Fairlead. */
 @Tag("extended")
 class InstalledEtcdTest {
     @Test

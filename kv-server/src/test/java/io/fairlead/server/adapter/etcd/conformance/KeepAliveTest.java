@@ -7,7 +7,7 @@ import io.fairlead.kv.proto.LeaseKeepAliveResponse;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** How leases are renewed. */
+/** Tests lease renewal through the LeaseKeepAlive stream. */
 class KeepAliveTest extends ConformanceTest {
     KeepAliveTest(Endpoint etcd) {
         super(etcd);

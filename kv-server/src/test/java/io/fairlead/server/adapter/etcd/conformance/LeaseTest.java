@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What leases are, and what becomes of keys that hang on them. */
+/** Tests leases and the keys that are attached to them. */
 class LeaseTest extends ConformanceTest {
     private static final long MAX_TTL = 9_000_000_000L;
 
@@ -21,7 +21,7 @@ class LeaseTest extends ConformanceTest {
         super(etcd);
     }
 
-    /** An id that no other client has taken. */
+    /** Returns a random lease ID, which is very unlikely to be in use. */
     private static long anId() {
         return UUID.randomUUID().getMostSignificantBits() >>> 1;
     }

@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Test;
 
-/** How much a request may be, with the limits that a server has if nobody changes them. */
+/** Tests the default limits on request size and transaction operations. */
 class LimitsTest extends ConformanceTest {
     private static final int MAX_REQUEST_BYTES = 1_572_864;
     private static final int MAX_TXN_OPS = 128;

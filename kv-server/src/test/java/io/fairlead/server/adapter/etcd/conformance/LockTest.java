@@ -13,7 +13,7 @@ import io.fairlead.kv.proto.UnlockRequest;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Who holds a lock, who waits, and who is next. */
+/** Tests the Lock service: ownership, queue order and cancellation. */
 class LockTest extends ConformanceTest {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -102,7 +102,7 @@ class LockTest extends ConformanceTest {
 
     @Test
     void who_waits_longer_than_its_lease_does_not_get_the_lock() throws Exception {
-        assumeTrue(etcd.release().has("3.5.0"), "older ones give it to whoever is gone");
+        assumeTrue(etcd.release().has("3.5.0"), "older etcd versions grant the lock despite the revoked lease");
         long holder = etcd.grant(0, 60).getID();
         long late = etcd.grant(0, 60).getID();
         long start = get(lock(holder)).getHeader().getRevision();

@@ -20,7 +20,7 @@ import io.fairlead.kv.proto.StatusResponse;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** What operators do to a cluster now and then. */
+/** Tests the Maintenance service: alarms, defragmentation, leadership transfer and downgrade. */
 class MaintenanceTest extends ConformanceTest {
     MaintenanceTest(Endpoint etcd) {
         super(etcd);
@@ -91,7 +91,7 @@ class MaintenanceTest extends ConformanceTest {
     void a_leader_gives_its_place_to_a_member_only() {
         needsWholeCluster();
         StatusResponse status = etcd.status();
-        assumeTrue(status.getLeader() == status.getHeader().getMemberId(), "does not lead");
+        assumeTrue(status.getLeader() == status.getHeader().getMemberId(), "this member is not the leader");
 
         assertFails(() -> moveLeader(4711), Status.Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee");
         assertThat(moveLeader(status.getLeader()).hasHeader()).isFalse();

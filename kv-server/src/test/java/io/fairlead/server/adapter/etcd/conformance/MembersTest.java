@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Who is in a cluster, who may come, and who may not go. */
+/** Tests listing, adding, promoting, updating and removing members. */
 class MembersTest extends ConformanceTest {
     private static final long NOBODY = 4711;
 
-    /** Of a domain that never has hosts; a new one for each test, since who was removed never comes back. */
+    /** A peer URL that never resolves. Each test uses a new one, because a removed member cannot rejoin. */
     private final String peerUrl = "http://" + UUID.randomUUID() + ".invalid:2380";
 
     MembersTest(Endpoint etcd) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.kv.proto.LeaseKeepAliveRequest;
 import org.junit.jupiter.api.Test;
 
-/** What clients of different members know of each other; with one endpoint, what two clients of it do. */
+/** Tests consistency between two members of a cluster. If only one endpoint is configured, it plays both roles. */
 class NeighboursTest extends ConformanceTest {
     private final Endpoint other;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What curl and probes read. */
+/** Tests the HTTP endpoints for version, health and metrics. */
 class PagesTest extends ConformanceTest {
     private final Web web;
 
@@ -47,7 +47,7 @@ class PagesTest extends ConformanceTest {
 
     @Test
     void whether_it_lives_and_is_ready_are_two_questions() throws Exception {
-        assumeTrue(etcd.release().has("3.6.0", "3.5.11", "3.4.29"), "newer ones have these pages");
+        assumeTrue(etcd.release().has("3.6.0", "3.5.11", "3.4.29"), "older etcd versions lack these endpoints");
 
         for (String path : List.of("/livez", "/readyz", "/livez/serializable_read", "/readyz/data_corruption")) {
             assertThat(web.get(path).status()).as(path).isEqualTo(200);

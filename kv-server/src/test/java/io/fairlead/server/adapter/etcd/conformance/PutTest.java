@@ -9,7 +9,7 @@ import io.fairlead.kv.proto.PutRequest;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** What a Put makes of a key. */
+/** Tests the Put call. */
 class PutTest extends ConformanceTest {
     PutTest(Endpoint etcd) {
         super(etcd);

@@ -14,7 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A Range in parts, of which etcd knows since 3.7. */
+/** Tests the RangeStream call, which etcd added in version 3.7. */
 class RangeStreamTest extends ConformanceTest {
     RangeStreamTest(Endpoint etcd) {
         super(etcd);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which keys a Range finds, in which order, and what it says about them. */
+/** Tests the Range call: bounds, sorting, limits, filters and past revisions. */
 class RangeTest extends ConformanceTest {
     RangeTest(Endpoint etcd) {
         super(etcd);
@@ -115,7 +115,7 @@ class RangeTest extends ConformanceTest {
         assertThat(pair.getValue()).isEmpty();
         assertThat(pair.getVersion()).isEqualTo(1);
         assertThat(pair.getModRevision()).isEqualTo(revision);
-        // Since 3.7 this is read from the index, which does not know leases.
+        // Since 3.7, etcd serves keys-only reads from its index, which does not store leases.
         assertThat(pair.getLease()).isEqualTo(etcd.release().has("3.7.0") ? 0 : lease);
     }
 
@@ -132,7 +132,7 @@ class RangeTest extends ConformanceTest {
         assertThat(sorted(SortTarget.MOD, SortOrder.ASCEND)).containsExactly("b", "c", "a");
         assertThat(sorted(SortTarget.VERSION, SortOrder.DESCEND)).startsWith("a");
         assertThat(sorted(SortTarget.VALUE, SortOrder.NONE))
-                .as("no order is ascending")
+                .as("the default order is ascending")
                 .containsExactly("c", "a", "b");
     }
 
@@ -243,7 +243,7 @@ class RangeTest extends ConformanceTest {
 
     @Test
     void an_order_that_there_is_not_is_refused() {
-        assumeTrue(etcd.release().has("3.6.0"), "older ones may die of it");
+        assumeTrue(etcd.release().has("3.6.0"), "older etcd versions may crash on this request");
         assertFails(
                 () -> etcd.range(all().setSortOrderValue(7)),
                 Status.Code.INVALID_ARGUMENT,

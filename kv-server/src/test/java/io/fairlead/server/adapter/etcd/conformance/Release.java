@@ -3,7 +3,7 @@ package io.fairlead.server.adapter.etcd.conformance;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A version of etcd. Where they differ, a test expects what the one that it talks to does. */
+/** An etcd version. Tests use it to adapt their expectations where versions behave differently. */
 record Release(int major, int minor, int patch) implements Comparable<Release> {
     private static final Pattern NUMBERS = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+).*");
 
@@ -19,7 +19,8 @@ record Release(int major, int minor, int patch) implements Comparable<Release> {
     }
 
     /**
-     * Whether this one has a change that came with {@code first} and was taken over to older lines with {@code others}.
+     * Returns whether this version includes a change that was introduced in {@code introducedIn} and backported to the
+     * versions in {@code backports}.
      */
     boolean has(String first, String... others) {
         if (compareTo(parse(first)) >= 0) {

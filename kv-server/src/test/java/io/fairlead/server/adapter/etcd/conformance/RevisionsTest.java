@@ -6,7 +6,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import org.junit.jupiter.api.Test;
 
-/** How the revision of a store counts; only where nobody else writes can that be seen. */
+/** Tests when the store's revision increases. These tests need a cluster without other writers. */
 class RevisionsTest extends ConformanceTest {
     RevisionsTest(Endpoint etcd) {
         super(etcd);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store as a file, and its hashes. */
+/** Tests snapshot downloads and store hashes. */
 class SnapshotTest extends ConformanceTest {
     private static final long SMALL = 64 << 20;
     private static final int DIGEST_BYTES = 32;
@@ -60,7 +60,7 @@ class SnapshotTest extends ConformanceTest {
         assertThat(message.getBlob().toByteArray()).isEqualTo(digest.digest());
     }
 
-    /** Nothing is known of a hash but how it is made; so it is made again from what is in the file. */
+    /** The expected hash depends on the existing data, so the test recomputes it from the records of a snapshot. */
     @Test
     void the_hash_of_the_keys_is_that_of_the_records_in_a_snapshot() throws Exception {
         needsWholeCluster();

@@ -7,7 +7,7 @@ import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.StatusResponse;
 import org.junit.jupiter.api.Test;
 
-/** What a member says of itself. */
+/** Tests the Status call of the Maintenance service. */
 class StatusTest extends ConformanceTest {
     StatusTest(Endpoint etcd) {
         super(etcd);

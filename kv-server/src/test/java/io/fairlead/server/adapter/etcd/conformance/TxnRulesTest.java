@@ -11,7 +11,7 @@ import io.fairlead.kv.proto.TxnResponse;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** Which transactions are refused before anything is done, whichever branch it would be. */
+/** Tests the validation of transactions, which checks both branches before any operation runs. */
 class TxnRulesTest extends ConformanceTest {
     private static final String DUPLICATE = "etcdserver: duplicate key given in txn request";
 

@@ -17,7 +17,7 @@ import io.fairlead.kv.proto.TxnResponse;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** What a transaction does, and what it answers. */
+/** Tests the execution and the responses of transactions. */
 class TxnTest extends ConformanceTest {
     TxnTest(Endpoint etcd) {
         super(etcd);
@@ -147,7 +147,10 @@ class TxnTest extends ConformanceTest {
         assertThat(etcd.range(all()).getCount()).isZero();
     }
 
-    /** Not for a cluster of several: in etcd only the member that is asked notices, and the others execute the rest. */
+    /**
+     * This test needs a single-member cluster. In etcd, only the member that received the request detects the failed
+     * read, and the other members apply the writes.
+     */
     @Test
     void a_read_that_fails_undoes_the_writes_beside_it() {
         needsWholeCluster();

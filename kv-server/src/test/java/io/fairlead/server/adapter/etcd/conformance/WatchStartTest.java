@@ -9,7 +9,7 @@ import io.fairlead.kv.proto.WatchResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where watchers begin: in the past, now, and in the future. */
+/** Tests watchers that start at past, future and negative revisions. */
 class WatchStartTest extends ConformanceTest {
     WatchStartTest(Endpoint etcd) {
         super(etcd);
@@ -55,7 +55,7 @@ class WatchStartTest extends ConformanceTest {
 
     @Test
     void a_revision_below_zero_is_compacted() throws Exception {
-        assumeTrue(etcd.release().has("3.7.0", "3.6.6", "3.5.24"), "older ones take it for a revision");
+        assumeTrue(etcd.release().has("3.7.0", "3.6.6", "3.5.24"), "older etcd versions accept a negative revision");
         try (var stream = etcd.watch()) {
             stream.send(create(watching("a").setStartRevision(-1)));
 

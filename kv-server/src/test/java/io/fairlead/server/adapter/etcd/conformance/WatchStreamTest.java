@@ -11,7 +11,7 @@ import io.fairlead.kv.proto.WatchResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Several watchers on one stream: their ids, how they end, and what is told to all of them. */
+/** Tests several watchers on one stream: watch IDs, cancellation and progress notifications. */
 class WatchStreamTest extends ConformanceTest {
     WatchStreamTest(Endpoint etcd) {
         super(etcd);
@@ -156,7 +156,7 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void where_nobody_watches_there_is_no_progress() throws Exception {
-        assumeTrue(etcd.release().has("3.6.0", "3.5.8", "3.4.25"), "older ones answer");
+        assumeTrue(etcd.release().has("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
         try (var stream = etcd.watch()) {
             stream.send(askForProgress());
             stream.send(create(watching("a")));
@@ -167,7 +167,7 @@ class WatchStreamTest extends ConformanceTest {
 
     @Test
     void a_watcher_of_the_future_holds_up_progress() throws Exception {
-        assumeTrue(etcd.release().has("3.6.0", "3.5.8", "3.4.25"), "older ones answer");
+        assumeTrue(etcd.release().has("3.6.0", "3.5.8", "3.4.25"), "older etcd versions respond");
         long revision = put("a", "1");
         try (var stream = etcd.watch()) {
             stream.send(create(watching("a").setStartRevision(revision + 1_000_000_000)));

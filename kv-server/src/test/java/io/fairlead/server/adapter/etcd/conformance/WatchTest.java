@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What watchers are told of changes. */
+/** Tests the events that watchers receive. */
 class WatchTest extends ConformanceTest {
     WatchTest(Endpoint etcd) {
         super(etcd);

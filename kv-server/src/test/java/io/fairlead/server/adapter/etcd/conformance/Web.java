@@ -10,11 +10,11 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** HTTP/1.1 on the port for clients. */
+/** A minimal HTTP/1.1 client for a server's client port. */
 record Web(String address) {
     private static final int PATIENCE_MILLIS = 60_000;
 
-    /** An answer; {@code allow} is the header of that name. */
+    /** An HTTP response, with the values of its Content-Type and Allow headers. */
     record Answer(int status, String type, String allow, String body) {
         JsonObject json() {
             return JsonParser.parseString(body).getAsJsonObject();
@@ -33,7 +33,7 @@ record Web(String address) {
         return answer(open("OPTIONS", path));
     }
 
-    /** The answer's lines, as they come; closing them ends the call. */
+    /** Sends a POST request and returns a reader for the streamed response. Closing the reader ends the call. */
     BufferedReader postForLines(String path, String body) throws IOException {
         return new BufferedReader(new InputStreamReader(openPost(path, body).getInputStream(), StandardCharsets.UTF_8));
     }
@@ -45,7 +45,7 @@ record Web(String address) {
         return connection;
     }
 
-    /** Not the newer client of the JDK: it trips over the trailers of an etcd. */
+    /** Opens an {@code HttpURLConnection}, because the JDK's {@code HttpClient} fails on etcd's HTTP trailers. */
     private HttpURLConnection open(String method, String path) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create("http://" + address + path).toURL().openConnection();

@@ -1,8 +1,10 @@
 /**
- * What clients see of etcd, as tests that any server can be asked to pass: {@code ./mvnw verify -Pconformance
- * -Dendpoints=host:port}. The ordinary build runs them against a member of its own, and against an etcd where one is
- * installed. A server keeps what others have in it: each run writes below a prefix of its own, and what would touch more
- * than that waits for {@code -Ddestructive=true}. Everything runs on the test's thread.
+ * Conformance tests of the etcd API, which can run against any server: {@code ./mvnw verify -Pconformance
+ * -Dendpoints=host:port}. The regular build runs them against a Fairlead member, and also against etcd if it is
+ * installed.
+ *
+ * <p>Each run writes under its own key prefix and leaves existing data alone. Tests that affect the whole cluster
+ * require {@code -Ddestructive=true}. The tests run sequentially.
  */
 @NullMarked
 package io.fairlead.server.adapter.etcd.conformance;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** The order in which a client gets what was converted for it. */
+/** Tests that messages keep their order when they are converted to JSON on worker threads. */
 class ConversionQueueTest {
     private static final int LONG = 1 << 20;
 
@@ -19,8 +19,8 @@ class ConversionQueueTest {
     private final List<String> sent = new ArrayList<>();
 
     /**
-     * As Vert.x's: word of a result comes in a later turn of the event loop, but a result that is there before anybody asks
-     * for it is handed over at once.
+     * A fake of Vert.x's worker executor. A result normally arrives in a later event loop iteration, but arrives
+     * immediately if the work finishes before the callback is attached.
      */
     private static final class Workers implements WorkerExecutor {
         private final List<Runnable> laterTurns = new ArrayList<>();

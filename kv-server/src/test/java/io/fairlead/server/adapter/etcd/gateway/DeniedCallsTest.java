@@ -69,8 +69,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every method that the server says it has, and every path of the gateway, asked by those who may not: whoever adds one
- * finds it here, denied or with a reason why it is open.
+ * Calls every gRPC method and gateway path without sufficient credentials. A new method must either reject such calls,
+ * or be listed here with the reason why it is open.
  */
 class DeniedCallsTest {
     private static final long LEASE = 77;
@@ -78,26 +78,29 @@ class DeniedCallsTest {
     private static final String DENIED = "etcdserver: permission denied";
     private static final String INVALID_TOKEN = "etcdserver: invalid auth token";
 
-    /** What answers those who have not said who they are. */
+    /** The methods that need no authentication, each with the reason. */
     private static final Map<String, String> OPEN_TO_ALL = Map.of(
-            "etcdserverpb.Auth/Authenticate", "how else would somebody say who it is",
-            "etcdserverpb.Auth/AuthStatus", "clients look whether they have to sign in",
+            "etcdserverpb.Auth/Authenticate", "clients obtain their token with this method",
+            "etcdserverpb.Auth/AuthStatus", "clients check whether they must authenticate",
             "grpc.health.v1.Health/", "balancers and Kubernetes have no password",
-            "grpc.reflection.v1.ServerReflection/", "it shows the API, which everybody can read elsewhere",
+            "grpc.reflection.v1.ServerReflection/", "the API definition is public",
             "grpc.reflection.v1alpha.ServerReflection/", "the same under its old name");
 
-    /** What answers every user, whatever its roles. */
+    /** The methods that any authenticated user may call, each with the reason. */
     private static final Map<String, String> OPEN_TO_USERS = Map.of(
-            "etcdserverpb.Lease/LeaseGrant", "a lease without keys is nothing",
-            "etcdserverpb.Lease/LeaseTimeToLive", "its keys are told to those only who may read them",
+            "etcdserverpb.Lease/LeaseGrant", "a lease gives no access to keys",
+            "etcdserverpb.Lease/LeaseTimeToLive", "attached keys require read permission",
             "etcdserverpb.Maintenance/Status", "clients look for the leader",
-            "etcdserverpb.Maintenance/Alarm", "to look at alarms; to change them is for root",
+            "etcdserverpb.Maintenance/Alarm", "any user may list alarms, but only root may change them",
             "etcdserverpb.Cluster/MemberList", "clients look for all members");
 
     private static final LeaderKey LEADER =
             LeaderKey.newBuilder().setName(utf8("x")).setKey(utf8("x")).build();
 
-    /** Requests that mean something; for all others each text is x and each id that of a lease with a key. */
+    /**
+     * Valid requests for specific methods. Other requests are generated, with "x" in every string field and an existing
+     * lease as the ID.
+     */
     private static final Map<String, Message> REQUESTS = Map.ofEntries(
             entry(
                     "etcdserverpb.KV/Txn",
@@ -187,7 +190,7 @@ class DeniedCallsTest {
                 .getToken();
     }
 
-    /** The methods of all services that the server names. */
+    /** Returns the methods of all services that the server lists through gRPC reflection. */
     private static Map<String, MethodDescriptor> methods() throws Exception {
         Map<String, ServiceDescriptor> known = new HashMap<>();
         for (Message one : new Message[] {
@@ -216,7 +219,7 @@ class DeniedCallsTest {
             stream.send(ServerReflectionRequest.newBuilder().setListServices("").build());
             stream.next().getListServicesResponse().getServiceList().forEach(service -> {
                 if (service.getName().startsWith(old.getPackage())) {
-                    return; // open to all, and the same as the one without alpha
+                    return; // The v1alpha reflection service is public and identical to v1.
                 }
                 ServiceDescriptor descriptor = known.get(service.getName());
                 assertThat(descriptor).as("add %s here", service.getName()).isNotNull();
@@ -256,7 +259,7 @@ class DeniedCallsTest {
         return list.keySet().stream().anyMatch(method::startsWith);
     }
 
-    /** What a method says to one who asks it, as text. */
+    /** Calls a method, and returns its first response or its error as text. */
     private static String answer(Calls user, String name, MethodDescriptor method) {
         Message request = request(name, method);
         Message response = DynamicMessage.getDefaultInstance(method.getOutputType());
@@ -285,7 +288,7 @@ class DeniedCallsTest {
         return String.valueOf(status.getDescription());
     }
 
-    /** The methods that do not say {@code refusal} to somebody. */
+    /** Calls every method, and returns the names of those that do not fail with the expected error. */
     private static Set<String> open(Calls user, String refusal) {
         Set<String> open = new TreeSet<>();
         methods.forEach((name, method) -> {
@@ -363,7 +366,7 @@ class DeniedCallsTest {
                 .contains("kvs");
     }
 
-    /** A page in a browser cannot set headers, and names its token among the protocols. */
+    /** Browsers cannot set WebSocket headers, so they send the token as a subprotocol. */
     @Test
     void a_web_socket_shows_its_token_as_a_protocol() throws Exception {
         assertThat(watchOverWebSocket(signIn("root")))
@@ -402,7 +405,7 @@ class DeniedCallsTest {
         try (Stream<String> lines = HttpClient.newHttpClient()
                 .send(request.build(), HttpResponse.BodyHandlers.ofLines())
                 .body()) {
-            return lines.findFirst().orElse(""); // some streams have no end
+            return lines.findFirst().orElse(""); // Read only one line, because some streams never end.
         }
     }
 }

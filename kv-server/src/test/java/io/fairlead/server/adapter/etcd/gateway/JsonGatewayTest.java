@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The JSON gateway, as curl, Patroni and APISIX call it. */
+/** Tests the JSON gateway with the requests that curl, Patroni and APISIX send. */
 class JsonGatewayTest {
     private static final int MAX_REQUEST_BYTES = 64 * 1024;
     private static final Pattern IDS = Pattern.compile("\"(cluster_id|member_id|raft_term)\":\"\\d+\",?");
@@ -50,8 +50,9 @@ class JsonGatewayTest {
     }
 
     /**
-     * What etcd 3.4.23 answered to the same requests on a fresh store. To record it again, start one and run this test with
-     * {@code -Dgateway.record=http://127.0.0.1:2379}; the new transcript is in {@code target/gateway.txt}.
+     * Compares responses with a transcript recorded against an empty etcd 3.4.23. To record it again, start such an
+     * etcd and run this test with {@code -Dgateway.record=http://127.0.0.1:2379}. The new transcript is written to
+     * {@code target/gateway.txt}.
      */
     @Test
     void requests_are_answered_as_etcd_answers_them(@TempDir Path directory) throws Exception {
@@ -72,7 +73,10 @@ class JsonGatewayTest {
         }
     }
 
-    /** Lines that begin with a slash are requests; each is followed by its answer. */
+    /**
+     * Replays a transcript and returns the new one. Lines that start with a slash are requests, each followed by its
+     * response.
+     */
     private static List<String> repeat(List<String> recorded, String url) throws IOException {
         List<String> now = new ArrayList<>();
         for (String line : recorded) {
@@ -85,7 +89,10 @@ class JsonGatewayTest {
         return now;
     }
 
-    /** Status and body, without what differs from cluster to cluster. The JDK's newer client trips over etcd's trailers. */
+    /**
+     * Posts a request, and returns the status and body without cluster-specific IDs. Avoids the JDK's
+     * {@code HttpClient}, which fails on etcd's HTTP trailers.
+     */
     private static String answer(String url, String body) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Packets end anywhere; objects end where they end. */
+/** Tests splitting a byte stream into JSON objects, regardless of packet boundaries. */
 class JsonObjectSplitterTest {
     private static List<String> cut(String text, int packetBytes, int maxBytes) throws InvalidInputException {
         JsonObjectSplitter objects = new JsonObjectSplitter(maxBytes);

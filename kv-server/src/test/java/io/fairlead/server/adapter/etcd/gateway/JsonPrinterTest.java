@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Whatever the length of its parts, a message printed in parts reads as one that was printed whole. */
+/** Tests that printing a message as JSON in chunks gives the same text as printing it at once. */
 class JsonPrinterTest {
     private static String printed(Message message, int partLength) throws IOException {
         JsonPrinter printer = new JsonPrinter(message.getDefaultInstanceForType(), message.toByteArray());

@@ -37,13 +37,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams over the gateway, byte by byte: a method of the test's own stands in the place of etcd's Watch. */
+/** Tests the wire format of streaming calls through the JSON gateway, using a fake Watch method. */
 class StreamingJsonCallTest {
     private final Vertx vertx = Vertx.vertx();
     private final BlockingQueue<Stream> opened = new LinkedBlockingQueue<>();
     private HttpServer server;
 
-    /** One call, as the method sees it. */
+    /** The server side of one streaming call. */
     private static final class Stream implements Requests<WatchRequest> {
         private final Responses responses;
         private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
@@ -118,7 +118,7 @@ class StreamingJsonCallTest {
         return stream;
     }
 
-    /** A client that sees the packets: headers, then chunk by chunk. */
+    /** A raw HTTP client that reads the response headers and then each chunk separately. */
     private final class Wire implements AutoCloseable {
         private final Socket socket = new Socket();
         private final BufferedReader in;
@@ -259,7 +259,7 @@ class StreamingJsonCallTest {
 
     @Test
     void who_sends_learns_that_a_client_does_not_read_and_when_it_does_again() throws Exception {
-        int messages = 300; // Far more than the sockets between the two hold.
+        int messages = 300; // These messages far exceed the socket buffers.
         try (Wire wire = new Wire(create("a"))) {
             Stream stream = opened();
             AtomicBoolean drained = new AtomicBoolean();
@@ -307,6 +307,6 @@ class StreamingJsonCallTest {
         get(socket.close());
         assertThat(stream.hears()).isEqualTo("end");
         assertThat(stream.hears()).isEqualTo("closed");
-        get(browser.close()); // Vert.x closes a client that nobody refers to any more, with its connections.
+        get(browser.close()); // Keep the client referenced until here, because Vert.x closes unreferenced clients.
     }
 }
