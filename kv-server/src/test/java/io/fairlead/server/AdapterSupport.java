@@ -29,6 +29,12 @@ public final class AdapterSupport {
                 .untilAsserted(assertion);
     }
 
+    /** Waits until the member on the given port passes all readiness checks. */
+    public static void awaitReady(int port) {
+        HttpTester http = new HttpTester(port);
+        eventually(() -> assertThat(http.send("GET", "/readyz").body()).isEqualTo("ok\n"));
+    }
+
     /** Returns an HTTP client for the member. */
     public static HttpTester http(EmbeddedMember member) {
         return new HttpTester(member.endpoint().getPort());
@@ -111,6 +117,7 @@ public final class AdapterSupport {
     /** Returns an expired token of the root user. The member's tokens must expire one second after their last use. */
     public static String expiredToken(HttpTester http) {
         String token = token(http, "root");
+        // Each use extends the token, so the poll interval must exceed its TTL. A slow machine only lengthens it.
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(2500))

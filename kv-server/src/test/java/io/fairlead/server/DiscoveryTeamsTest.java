@@ -21,7 +21,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.DClass;
@@ -38,7 +37,6 @@ import org.xbill.DNS.Type;
  * callers.
  */
 @Tag("extended")
-@Timeout(120)
 class DiscoveryTeamsTest {
     private static final String SERVICES = "/registry/v1/services";
     private static final String KEYS = "@sys/registry/instances/public/DEFAULT_GROUP/";

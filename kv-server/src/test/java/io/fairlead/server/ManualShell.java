@@ -69,7 +69,9 @@ public final class ManualShell {
             String printed =
                     // Read the output first, so that it has no messages about killed members.
                     Files.readString(output, StandardCharsets.UTF_8);
-            assertThat(hasEnded).as("the script must finish; output so far:%n%s", printed).isTrue();
+            assertThat(hasEnded)
+                    .as("the script must finish; output so far:%n%s", printed)
+                    .isTrue();
             return printed;
         } finally {
             process.destroy();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** Runs a member inside the test JVM. It forms a single-member cluster unless its options list other members. */
 public final class OneMember implements AutoCloseable {
@@ -30,6 +31,10 @@ public final class OneMember implements AutoCloseable {
             all.add(option.replace("PEER", peerUrl));
         }
         server = Server.start(Objects.requireNonNull(Settings.read(all.toArray(String[]::new), Map.of())));
+        if (TestMember.isStandalone(options)) {
+            // A request waits only briefly for a leader, which is not enough on an overloaded machine.
+            server.led().copy().orTimeout(60, TimeUnit.SECONDS).join();
+        }
     }
 
     public int port() {

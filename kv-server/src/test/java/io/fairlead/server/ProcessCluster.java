@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -229,11 +230,13 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public void awaitServing(int member) throws IOException {
+        // Short attempts avoid gRPC's reconnect backoff. They grow, so that one also succeeds on a slow machine.
+        AtomicInteger attemptSeconds = new AtomicInteger(2);
         try {
             Awaitility.await("member " + member + " serves linearizable reads")
                     .atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(100))
-                    .until(() -> !processes[member].isAlive() || isServing(member));
+                    .until(() -> !processes[member].isAlive() || isServing(member, attemptSeconds.getAndIncrement()));
         } catch (ConditionTimeoutException e) {
             throw new IllegalStateException(e.getMessage() + logs(), e);
         }
@@ -243,9 +246,9 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    private boolean isServing(int member) throws InterruptedException {
+    private boolean isServing(int member, int timeoutSeconds) throws InterruptedException {
         try (Client client = client(member)) {
-            client.getKVClient().get(bytes("x")).get(2, TimeUnit.SECONDS);
+            client.getKVClient().get(bytes("x")).get(timeoutSeconds, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
             // An authentication error also shows that the member has loaded its store.
@@ -337,7 +340,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Waits until a member exits on its own, and returns its exit code. */
     public int awaitExit(int member) throws InterruptedException {
-        if (!processes[member].waitFor(30, TimeUnit.SECONDS)) {
+        if (!processes[member].waitFor(60, TimeUnit.SECONDS)) {
             throw new IllegalStateException("member " + member + " does not stop");
         }
         return processes[member].exitValue();

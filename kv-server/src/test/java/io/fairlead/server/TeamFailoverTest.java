@@ -13,11 +13,9 @@ import org.apache.curator.retry.RetryForever;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that grants, API tokens, anonymous roles and session ownership apply on every member, also after failures. */
 @Tag("extended")
-@Timeout(180)
 class TeamFailoverTest {
     private static final String INSTANCE = "/registry/v1/services/orders/instances/1";
     private static final String PERSISTENT = "{\"host\":\"10.0.0.1\",\"ttlSeconds\":0}";

@@ -37,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ public final class TestMember implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
 
-    /** Starts the member with the given additional flags. */
+    /** Starts the member with additional flags. Waits until it is the leader, unless the flags configure a cluster. */
     public TestMember(String... options) throws IOException {
         directory = Files.createTempDirectory("fairlead-test");
         port = FreePort.next();
@@ -70,8 +71,21 @@ public final class TestMember implements AutoCloseable {
                 "--initial-advertise-peer-urls=http://127.0.0.1:" + peerPort));
         arguments.addAll(List.of(options));
         server = Server.start(Objects.requireNonNull(Settings.read(arguments.toArray(String[]::new), Map.of())));
+        if (isStandalone(options)) {
+            // A request waits only briefly for a leader, which is not enough on an overloaded machine.
+            server.caughtUp()
+                    .copy()
+                    .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        }
         channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
                 .build();
+    }
+
+    /** Returns whether a member with these flags can elect itself without waiting for other members. */
+    static boolean isStandalone(String... options) {
+        return Arrays.stream(options)
+                .noneMatch(option -> option.startsWith("--initial-cluster") || option.startsWith("--discovery"));
     }
 
     /** Returns the client port. */

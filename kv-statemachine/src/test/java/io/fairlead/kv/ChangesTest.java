@@ -125,7 +125,9 @@ class ChangesTest {
 
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (Math.max(store.store().dbSizeInUseBytes(), store.store().dbSizeBytes()) > 10L << 20) {
-            assertThat(System.nanoTime()).as("waiting for disk space to be freed").isLessThan(deadline);
+            assertThat(System.nanoTime())
+                    .as("waiting for disk space to be freed")
+                    .isLessThan(deadline);
             LockSupport.parkNanos(10_000_000);
         }
         assertThat(store.get("large").getKvs(0).getValue().size()).isEqualTo(1 << 20);

@@ -74,9 +74,9 @@ class ConcurrentReadTest {
         RangeRequest.Builder all = RangeRequest.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l"));
         long previous = 0;
         boolean isLastRound = false;
-while (!isLastRound) {
-// Every reader runs at least once, even if its thread starts after the last write.
-isLastRound = done.get();
+        while (!isLastRound) {
+            // Every reader runs at least once, even if its thread starts after the last write.
+            isLastRound = done.get();
             RangeResponse now = range(store, all.setRevision(0).setLimit(0));
             long revision = now.getHeader().getRevision();
             assertThat(revision).isGreaterThanOrEqualTo(previous);

@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests commands and reads that touch more data than fits in the heap. */
@@ -367,7 +366,6 @@ class LargeCommandsTest {
     }
 
     @Test
-    
     void commands_that_change_nothing_become_durable_too() {
         try (TestStore store = new TestStore(directory, smallOptions())) {
             TxnRequest failing = TxnRequest.newBuilder()
@@ -395,10 +393,15 @@ class LargeCommandsTest {
                 store.put("k", "");
             }
 
-            awaitFirstFlush(store); } }
+            awaitFirstFlush(store);
+        }
+    }
 
-private static void awaitFirstFlush(TestStore store) {
-long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-while (store.machine().durableIndex() == 0 && System.nanoTime() - deadline < 0) { Thread.onSpinWait(); }
-assertThat(store.machine().durableIndex()).isPositive(); }
+    private static void awaitFirstFlush(TestStore store) {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (store.machine().durableIndex() == 0 && System.nanoTime() - deadline < 0) {
+            Thread.onSpinWait();
+        }
+        assertThat(store.machine().durableIndex()).isPositive();
+    }
 }

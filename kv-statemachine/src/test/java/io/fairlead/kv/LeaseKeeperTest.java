@@ -308,7 +308,9 @@ class LeaseKeeperTest {
         for (int i = 0; i < 9; i++) {
             assertThat(renew(1 + i % 3, 7)).isEqualTo(30);
         }
-        assertThat(leader.barriers - before).as("read barriers while the periodic leadership confirmation is recent").isZero();
+        assertThat(leader.barriers - before)
+                .as("read barriers while the periodic leadership confirmation is recent")
+                .isZero();
 
         cluster.pass(FakeCluster.ELECTION_TIMEOUT.dividedBy(8));
         assertThat(renew(1, 7)).isEqualTo(30);

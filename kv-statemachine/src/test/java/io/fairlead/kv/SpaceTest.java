@@ -142,12 +142,15 @@ class SpaceTest {
     }
 
     /** Advances virtual time until the alarm is cleared. The deadline is in real time, as RocksDB's work is. */
-private void awaitAlarmCleared() {
-long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-while (!alarms().isEmpty() && System.nanoTime() - deadline < 0) { cluster.pass(Duration.ofMillis(10)); }
-assertThat(alarms()).isEmpty(); }
+    private void awaitAlarmCleared() {
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (!alarms().isEmpty() && System.nanoTime() - deadline < 0) {
+            cluster.pass(Duration.ofMillis(10));
+        }
+        assertThat(alarms()).isEmpty();
+    }
 
-private void raiseFeatureLevel() {
+    private void raiseFeatureLevel() {
         propose(
                 KvCommand.Kind.RAISE_FEATURE_LEVEL,
                 RaiseFeatureLevelRequest.newBuilder()

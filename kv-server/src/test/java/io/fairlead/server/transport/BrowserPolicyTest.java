@@ -101,7 +101,7 @@ class BrowserPolicyTest {
     private static int status(String request) throws IOException {
         String head = (request + "|").replace("PORT", "" + member.port()).replace("|", "\r\n");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(60_000);
             socket.getOutputStream().write(head.getBytes(ISO_8859_1));
             String line = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1)).readLine();
             return Integer.parseInt(line.split(" ", -1)[1]);

@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,8 +140,11 @@ class ConnectionsTest {
     /** Opens a socket and sends the HTTP/2 preface and settings. The socket does not respond to pings. */
     private static Socket speakHttp2(int port) throws IOException {
         Socket client = new Socket(InetAddress.getLoopbackAddress(), port);
-        client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        client.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
+        // Use a single write, because a server with a short keepalive could close the connection between two.
+        client.getOutputStream()
+                .write(Buffer.buffer("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
+                        .appendBytes(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0})
+                        .getBytes());
         return client;
     }
 

@@ -101,7 +101,8 @@ final class FrameClient {
                             Objects.requireNonNullElse(response.getHeader("grpc-message"), ""));
                 }));
         for (Buffer piece : pieces) {
-            get(request.write(piece));
+            // A write fails if the server has already rejected the call. The response then shows the reason.
+            get(request.write(piece).otherwiseEmpty());
         }
         request.end();
         return get(answer);
@@ -113,7 +114,7 @@ final class FrameClient {
     }
 
     static <T> T get(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     void stop() throws Exception {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 class GrpcJavaTest {
     private static final int COUNT = 2000;
 
+    private final AtomicInteger opened = new AtomicInteger();
     private final AtomicInteger closed = new AtomicInteger();
     private FrameClient frames;
     private ManagedChannel channel;
@@ -46,6 +47,7 @@ class GrpcJavaTest {
 
         private Echo(Responses responses) {
             this.responses = responses;
+            opened.incrementAndGet();
         }
 
         @Override
@@ -139,7 +141,7 @@ class GrpcJavaTest {
         }
         requests.onCompleted();
 
-        assertThat(received.status.get(30, TimeUnit.SECONDS)).isEqualTo(Status.OK);
+        assertThat(received.status.get(60, TimeUnit.SECONDS)).isEqualTo(Status.OK);
         assertThat(received.messages).hasSize(COUNT);
         for (int i = 0; i < COUNT; i++) {
             assertThat(received.messages.get(i)).isEqualTo(put(i));
@@ -165,14 +167,17 @@ class GrpcJavaTest {
         requests.onNext(put(1));
         await().until(() -> cancelled.messages.size() == 1);
         requests.onError(new IllegalStateException("enough"));
-        assertThat(cancelled.status.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.CANCELLED);
+        assertThat(cancelled.status.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.CANCELLED);
         await().until(() -> closed.get() == 1);
 
-        Received late = new Received();
-        echo(CallOptions.DEFAULT.withDeadlineAfter(200, TimeUnit.MILLISECONDS), late)
-                .onNext(put(1));
-        assertThat(late.status.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-        await().until(() -> closed.get() == 2);
+        // Double the deadline until a call reaches the server before it expires.
+        for (long millis = 200; opened.get() == 1; millis *= 2) {
+            Received late = new Received();
+            echo(CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS), late)
+                    .onNext(put(1));
+            assertThat(late.status.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+        }
+        await().until(() -> closed.get() == opened.get());
     }
 
     @Test
@@ -188,7 +193,7 @@ class GrpcJavaTest {
                 },
                 new Metadata());
 
-        assertThat(headers.get(30, TimeUnit.SECONDS)).isNotNull();
+        assertThat(headers.get(60, TimeUnit.SECONDS)).isNotNull();
         call.cancel("done", null);
     }
 }

@@ -2,6 +2,7 @@ package io.fairlead.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.OneMember;
 import io.fairlead.server.common.HealthProbe;
@@ -29,6 +30,8 @@ class HealthEndpointsTest {
                 directory.resolve("alone"),
                 "--name=a",
                 "--initial-cluster=a=PEER,b=http://127.0.0.1:" + silent.getLocalPort());
+        AdapterSupport.awaitReady(member.port());
+        AdapterSupport.eventually(() -> assertAnswers(alone, "/readyz/indexes_loaded", 200, "ok\n"));
     }
 
     @AfterAll
@@ -94,8 +97,11 @@ class HealthEndpointsTest {
 
     @Test
     void a_container_without_a_shell_asks_with_a_program_of_ours() throws Exception {
-        assertThat(exitCodeOfProbe(member.url() + "/readyz")).isZero();
-        assertThat(exitCodeOfProbe(alone.url() + "/livez")).isZero();
+        // Retry, because the probe's own timeout can expire on an overloaded machine.
+        AdapterSupport.eventually(
+                () -> assertThat(exitCodeOfProbe(member.url() + "/readyz")).isZero());
+        AdapterSupport.eventually(
+                () -> assertThat(exitCodeOfProbe(alone.url() + "/livez")).isZero());
         assertThat(exitCodeOfProbe(alone.url() + "/readyz")).isOne();
         assertThat(exitCodeOfProbe("http://127.0.0.1:" + FreePort.next() + "/livez"))
                 .as("no server listens on the port")

@@ -46,7 +46,7 @@ class HttpAdmissionTest {
 
     private static Socket send(String text) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port());
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout(60_000);
         socket.getOutputStream().write(text.getBytes(UTF_8));
         return socket;
     }

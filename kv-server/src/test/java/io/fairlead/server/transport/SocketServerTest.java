@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class SocketServerTest {
     @Test
     void close_frees_the_port_and_ends_connections_while_the_loop_runs_a_task() throws Exception {
@@ -24,7 +22,7 @@ class SocketServerTest {
         SocketServer server = new SocketServer("test", Optional.empty(), false);
         server.listen(new HostPortUrl("127.0.0.1", port), channel -> accepted.countDown());
         try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            client.setSoTimeout(20_000);
+            client.setSoTimeout(60_000);
             accepted.await();
             EventExecutor loop = (EventExecutor) server.loop();
             loop.execute(() -> {

@@ -125,6 +125,16 @@ class StreamingCallsTest {
                     responses.fail(new RpcError(Code.ABORTED, "not you"));
                     return served;
                 });
+        rpcs.streaming(
+                "test/Greet",
+                PutRequest.getDefaultInstance(),
+                PutRequest.getDefaultInstance(),
+                (Caller caller, Responses responses) -> {
+                    Served served = new Served(caller, responses);
+                    calls.add(served);
+                    responses.send(new byte[10]);
+                    return served;
+                });
         frames = new FrameClient(rpcs, () -> hasLeader);
     }
 
@@ -148,7 +158,7 @@ class StreamingCallsTest {
     }
 
     private Served served() throws InterruptedException {
-        Served served = calls.poll(30, TimeUnit.SECONDS);
+        Served served = calls.poll(60, TimeUnit.SECONDS);
         assertThat(served).isNotNull();
         return served;
     }
@@ -422,9 +432,8 @@ class StreamingCallsTest {
 
     @Test
     void a_stream_ends_at_its_deadline() throws Exception {
-        Opened call = open(frames.client(), "Chat", "grpc-timeout", "100m");
+        Opened call = open(frames.client(), "Greet", "grpc-timeout", "100m");
         Served served = served();
-        served.responses.send(new byte[10]);
 
         assertThat(call.status()).isEqualTo("4");
         assertThat(call.size).isEqualTo(15);

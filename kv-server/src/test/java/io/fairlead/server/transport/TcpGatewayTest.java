@@ -22,12 +22,12 @@ class TcpGatewayTest {
     void it_skips_an_endpoint_that_is_down_and_forwards_both_directions() throws IOException {
         int port = FreePort.next();
         try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            member.setSoTimeout(30_000);
+            member.setSoTimeout(60_000);
             String endpoints = "127.0.0.1:" + FreePort.next() + ",https://127.0.0.1:" + member.getLocalPort();
             TcpGateway gateway = open("--endpoints=" + endpoints, "start", "--listen-addr", "127.0.0.1:" + port);
             try (gateway;
                     Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                client.setSoTimeout(30_000);
+                client.setSoTimeout(60_000);
                 client.getOutputStream().write(1);
                 try (Socket accepted = member.accept()) {
                     assertThat(accepted.getInputStream().read()).isEqualTo(1);

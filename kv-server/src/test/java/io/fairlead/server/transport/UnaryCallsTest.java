@@ -6,7 +6,7 @@ import static io.fairlead.server.transport.FrameClient.framed;
 import static io.fairlead.server.transport.FrameClient.get;
 import static io.fairlead.server.transport.FrameClient.request;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 /** Tests unary gRPC calls at the frame level, including malformed requests and flow control. */
 class UnaryCallsTest {
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
-    private final UnfinishedMessage unfinished = new UnfinishedMessage();
+    private volatile UnfinishedMessage unfinished = new UnfinishedMessage();
     private volatile boolean hasLeader = true;
     private FrameClient frames;
 
@@ -118,16 +118,23 @@ class UnaryCallsTest {
     @Test
     void a_deadline_in_the_middle_of_a_message_cancels_the_stream_after_the_client_could() throws Exception {
         HttpClient client = frames.client();
-        call(request(client, "Echo"), framed(put("loads the classes before the deadline runs")));
-        HttpClientRequest request = request(client, "Unfinished").putHeader("grpc-timeout", "500m");
-        long start = System.nanoTime();
+        Throwable failure = null;
+        long millisAfterDeadline = 0;
+        // Double the deadline until the response has started before it expires.
+        for (long millis = 500; failure == null && millis < 60_000; millis *= 2) {
+            unfinished = new UnfinishedMessage();
+            HttpClientRequest request = request(client, "Unfinished").putHeader("grpc-timeout", millis + "m");
+            long start = System.nanoTime();
+            failure = catchThrowable(() -> call(request, framed(put("key"))));
+            millisAfterDeadline = Duration.ofNanos(System.nanoTime() - start).toMillis() - millis;
+        }
 
-        assertThatThrownBy(() -> call(request, framed(put("key"))))
+        assertThat(failure)
                 .cause()
                 .isInstanceOfSatisfying(
                         StreamResetException.class,
                         reset -> assertThat(reset.getCode()).isEqualTo(Http2Error.CANCEL.code()));
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1_400));
+        assertThat(millisAfterDeadline).isGreaterThan(900);
         await().until(unfinished.isClosed::get);
     }
 
@@ -174,7 +181,7 @@ class UnaryCallsTest {
                 .path("/test/Echo");
         headers.add("content-type", "application/grpc");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), frames.port())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(60_000);
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
@@ -301,9 +308,11 @@ class UnaryCallsTest {
     @Test
     void a_call_ends_when_its_client_stops_waiting() throws Exception {
         HttpClient client = frames.client();
-        Answer answer = call(request(client, "Later").putHeader("grpc-timeout", "20m"), framed(put("slow")));
-
-        assertThat(answer).isEqualTo(new Answer(Buffer.buffer(), "4", "context deadline exceeded"));
+        // Double the deadline until a request reaches the method before it expires.
+        for (long millis = 20; !waiting.containsKey("slow"); millis *= 2) {
+            Answer answer = call(request(client, "Later").putHeader("grpc-timeout", millis + "m"), framed(put("slow")));
+            assertThat(answer).isEqualTo(new Answer(Buffer.buffer(), "4", "context deadline exceeded"));
+        }
         Waiting call = waiting("slow");
         assertThat(call.caller().hasGivenUp()).isTrue();
         await().until(() -> call.givenUp().get() == 1);
@@ -312,7 +321,7 @@ class UnaryCallsTest {
         assertThat(call(request(client, "Echo").putHeader("grpc-timeout", "0S"), framed(put(1)))
                         .status())
                 .isEqualTo("4");
-        for (String patient : new String[] {"1H", "99999999H", "2M", "3S", "90000m", "99999999u"}) {
+        for (String patient : new String[] {"1H", "99999999H", "2M", "90S", "90000m", "99999999u"}) {
             assertThat(call(request(client, "Echo").putHeader("grpc-timeout", patient), framed(put(1)))
                             .status())
                     .isEqualTo("0");

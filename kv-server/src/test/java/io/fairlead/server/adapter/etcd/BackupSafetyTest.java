@@ -12,6 +12,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.FreePort;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
@@ -50,7 +51,8 @@ class BackupSafetyTest {
             try (TestMember other = oneOfTwo(1)) {
                 await().atMost(Duration.ofMinutes(1))
                         .until(() -> other.replica().standing().hasLeader());
-                member.put("a", 0);
+                // The two members can lose their leader again on an overloaded machine.
+                AdapterSupport.eventually(() -> member.put("a", 0));
             }
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> !member.replica().standing().hasLeader());

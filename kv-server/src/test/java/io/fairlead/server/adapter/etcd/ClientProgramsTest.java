@@ -134,7 +134,9 @@ class ClientProgramsTest {
 
         assertThat(watcher.lines()).as("the service stays").doesNotContainSequence("DELETE", "t/service");
         assertThat(next.lines()).as("the lock is held").isEmpty();
-        assertThat(candidate.lines()).as("the first candidate is still the leader").isEmpty();
+        assertThat(candidate.lines())
+                .as("the first candidate is still the leader")
+                .isEmpty();
         service.kill();
         holder.kill();
         elected.stop();

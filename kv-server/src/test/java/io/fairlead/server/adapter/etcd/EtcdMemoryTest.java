@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.JsonFormat;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.DeleteRangeResponse;
 import io.fairlead.kv.proto.LeaderRequest;
 import io.fairlead.kv.proto.LeaderResponse;
 import io.fairlead.kv.proto.LockRequest;
@@ -225,7 +227,17 @@ class EtcdMemoryTest {
                 assertThat(memory.bytes(Use.SUBSCRIPTIONS))
                         .isGreaterThan(LockQueue.waiterBytes(lock.getName(), utf8("")) + body.length);
                 assertThat(memory.bytes(Use.REQUESTS)).isZero();
+                assertThat(member.getPrefix(lock.getName().toStringUtf8()).getCount())
+                        .isEqualTo(2);
             });
         }
+        // Delete the lock's keys now, because their later removal would change the revision during another test.
+        member.call(
+                "etcdserverpb.KV/DeleteRange",
+                DeleteRangeRequest.newBuilder()
+                        .setKey(lock.getName())
+                        .setRangeEnd(lock.getName().concat(utf8("0")))
+                        .build(),
+                DeleteRangeResponse.getDefaultInstance());
     }
 }

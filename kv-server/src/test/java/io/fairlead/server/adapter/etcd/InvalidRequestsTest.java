@@ -10,9 +10,8 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
-import io.fairlead.server.FreePort;
-import io.fairlead.server.Server;
-import io.fairlead.server.Settings;
+import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.TestMember;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
@@ -32,7 +31,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +38,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that invalid requests fail with exactly etcd's status codes and messages, because clients compare them. */
 class InvalidRequestsTest {
@@ -64,31 +61,23 @@ class InvalidRequestsTest {
             "\ngrpc_server_handled_total{grpc_code=\"DeadlineExceeded\",grpc_method=\"Put\"");
 
     private static int port;
-    private static Server server;
+    private static TestMember member;
     private static ManagedChannel channel;
-    private static KVGrpc.KVBlockingStub kv;
+    private final KVGrpc.KVBlockingStub kv = member.kv();
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        port = FreePort.next();
-        int peerPort = FreePort.next();
-        server = Server.start(Settings.parse(
-                "--data-dir=" + directory.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + port,
-                "--advertise-client-urls=http://127.0.0.1:" + port,
-                "--listen-peer-urls=http://127.0.0.1:" + peerPort,
-                "--initial-advertise-peer-urls=http://127.0.0.1:" + peerPort,
-                "--max-request-bytes=" + MAX_REQUEST_BYTES,
-                "--max-txn-ops=3"));
+    static void start() throws IOException {
+        member = new TestMember("--max-request-bytes=" + MAX_REQUEST_BYTES, "--max-txn-ops=3");
+        port = member.port();
+        AdapterSupport.awaitReady(port);
         channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
                 .build();
-        kv = KVGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
         channel.shutdownNow();
-        server.close();
+        member.close();
     }
 
     private static void assertFails(Runnable call, Status.Code code, String description) {
@@ -225,7 +214,7 @@ class InvalidRequestsTest {
         start(call, closed);
         call.halfClose();
 
-        assertThat(closed.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.INTERNAL);
+        assertThat(closed.get(60, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.INTERNAL);
     }
 
     @Test
@@ -241,7 +230,7 @@ class InvalidRequestsTest {
         call.sendMessage(put("one of two", "2"));
         call.halfClose();
 
-        closed.get(30, TimeUnit.SECONDS);
+        closed.get(60, TimeUnit.SECONDS);
         assertThat(kv.range(RangeRequest.newBuilder().setKey(utf8("one of two")).build())
                         .getKvs(0)
                         .getValue()
@@ -292,6 +281,9 @@ class InvalidRequestsTest {
     @Test
     void pages_answer_as_etcds() throws Exception {
         HttpClient http = HttpClient.newHttpClient();
+        // The member also makes proposals in the background.
+        AdapterSupport.eventually(
+                () -> assertThat(get(http, "/metrics").body()).contains("etcd_server_proposals_pending 0"));
 
         assertThat(get(http, "/health").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
         assertThat(get(http, "/health?serializable=true").statusCode()).isEqualTo(200);
@@ -299,7 +291,7 @@ class InvalidRequestsTest {
         assertThat(get(http, "/readyz").body()).isEqualTo("ok\n");
         assertThat(get(http, "/version").body()).contains("\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.6.0\"");
         assertThat(get(http, "/metrics").body())
-                .contains("etcd_server_has_leader 1", "etcd_server_proposals_pending 0", "fairlead_raft_is_leader 1")
+                .contains("etcd_server_has_leader 1", "fairlead_raft_is_leader 1")
                 .contains("fairlead_stage_seconds_bucket{stage=\"log-write\"", "fairlead_raft_log_bytes_total")
                 .contains("fairlead_stage_seconds_bucket{stage=\"quorum\"", "stage=\"network\"");
         assertThat(get(http, "/metrics").body()).contains(ETCD_SERIES);

@@ -17,6 +17,9 @@ import io.fairlead.kv.proto.LeaseLeasesResponse;
 import io.fairlead.kv.proto.LeaseStatus;
 import io.fairlead.server.TestMember;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -102,13 +105,25 @@ class LeaseServiceTest {
 
         assertThat(unknown.getTTL()).isEqualTo(-1);
         assertThat(unknown.getGrantedTTL()).isZero();
-        assertThat(timeToLive(grant(0, 100).getID()).getTTL()).isBetween(90L, 100L);
+        long start = System.nanoTime();
+        long remaining = timeToLive(grant(0, 100).getID()).getTTL();
+        long elapsed = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+        assertThat(remaining).isBetween(98 - elapsed, 100L);
     }
 
     @Test
     void a_lease_that_nobody_renews_takes_its_keys_along() throws Exception {
-        long lease = grant(0, 2).getID();
-        member.put("dying", lease);
+        // Retry, because the lease can expire before the put on a slow machine.
+        long lease = Awaitility.await()
+                .pollInSameThread()
+                .ignoreException(StatusRuntimeException.class)
+                .until(
+                        () -> {
+                            long id = grant(0, 2).getID();
+                            member.put("dying", id);
+                            return id;
+                        },
+                        id -> id != 0);
 
         member.awaitGone("dying");
 

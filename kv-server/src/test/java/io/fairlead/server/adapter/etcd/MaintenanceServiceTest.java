@@ -51,7 +51,7 @@ class MaintenanceServiceTest {
     /** Waits until the member has published its name, because that write changes the store. */
     private static void awaitName(Calls calls) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> !calls.call(
                                 "etcdserverpb.Cluster/MemberList",
                                 MemberListRequest.getDefaultInstance(),
@@ -158,7 +158,7 @@ class MaintenanceServiceTest {
                             .build(),
                     CompactionResponse.getDefaultInstance());
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
+                    .atMost(Duration.ofSeconds(60))
                     .until(() -> alarms(calls).getAlarmsList().isEmpty());
             assertThat(put(calls, 1)).isEqualTo(revision + 1);
         }

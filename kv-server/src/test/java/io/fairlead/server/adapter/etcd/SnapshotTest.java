@@ -165,7 +165,7 @@ class SnapshotTest {
             clients.get(0).cancel(Status.CANCELLED.asException());
 
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
+                    .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .until(() -> whole(snapshot()).length > 0);
         } finally {

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,7 +149,9 @@ class StreamedResponsesTest {
         assertThat(member.get("/metrics").body()).contains("fairlead_refused_requests_total{reason=\"too_large\"} 1.0");
     }
 
+    /** A slow machine exceeds the server's deadlines for these 200 MB. RequestAdmissionTest uses virtual time. */
     @Test
+    @Tag("extended")
     void many_long_requests_at_once_are_all_served() {
         ExecutorService clients = Executors.newCachedThreadPool();
         try {

@@ -66,11 +66,11 @@ class WatchServiceTest {
             assertThat(created.getHeader().getRevision()).isGreaterThanOrEqualTo(before);
 
             long put = member.put("w1/a", 0).getHeader().getRevision();
+            // Read the event before the next write, or both events could arrive in one message.
+            WatchResponse changed = stream.next();
             member.kv()
                     .deleteRange(
                             DeleteRangeRequest.newBuilder().setKey(utf8("w1/a")).build());
-
-            WatchResponse changed = stream.next();
             assertThat(changed.getHeader().getRevision()).isEqualTo(put);
             assertThat(changed.getEvents(0).getKv().getVersion()).isEqualTo(2);
             assertThat(changed.getEvents(0).getPrevKv().getModRevision()).isEqualTo(before);

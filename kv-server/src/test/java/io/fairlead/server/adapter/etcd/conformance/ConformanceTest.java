@@ -18,6 +18,7 @@ import io.fairlead.kv.proto.WatchResponse;
 import io.fairlead.server.TestMember;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ArgumentsSource;
@@ -33,6 +34,12 @@ abstract class ConformanceTest {
     ConformanceTest(Endpoint etcd) {
         this.etcd = etcd;
         prefix = etcd.nextPrefix();
+    }
+
+    /** Revokes this test's leases, because their expiry would change the revision during a later test. */
+    @AfterEach
+    final void revokeLeases() {
+        etcd.revokeGrantedLeases();
     }
 
     /**

@@ -159,7 +159,7 @@ final class Endpoint implements AutoCloseable {
                 "etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance());
     }
 
-    /** Grants a lease, and records it so that {@link #close} revokes it. */
+    /** Grants a lease, and records it for {@link #revokeGrantedLeases}. */
     LeaseGrantResponse grant(long id, long ttl) {
         LeaseGrantResponse granted = calls.call(
                 "etcdserverpb.Lease/LeaseGrant",
@@ -260,6 +260,11 @@ final class Endpoint implements AutoCloseable {
         return calls.call("v3electionpb.Election/Resign", request.build(), ResignResponse.getDefaultInstance());
     }
 
+    void revokeGrantedLeases() {
+        leases.forEach(this::revokeIfThere);
+        leases.clear();
+    }
+
     private void revokeIfThere(long lease) {
         try {
             revoke(lease);
@@ -273,7 +278,7 @@ final class Endpoint implements AutoCloseable {
     @Override
     public void close() {
         delete(DeleteRangeRequest.newBuilder().setKey(TestMember.utf8(run)).setRangeEnd(behind(run)));
-        leases.forEach(this::revokeIfThere);
+        revokeGrantedLeases();
         calls.close();
     }
 

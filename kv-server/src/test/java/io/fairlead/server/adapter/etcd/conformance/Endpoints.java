@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.etcd.conformance;
 
+import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.EtcdProcess;
 import io.fairlead.server.TestMember;
 import io.grpc.StatusRuntimeException;
@@ -73,6 +74,7 @@ final class Endpoints implements ArgumentsProvider {
         private void startServers() throws Exception {
             TestMember member = new TestMember();
             toClose.push(member::close);
+            AdapterSupport.awaitReady(member.port());
             add("local Fairlead", "127.0.0.1:" + member.port(), true);
             if (EtcdProcess.isInstalled()) {
                 Path directory = Files.createTempDirectory("etcd");

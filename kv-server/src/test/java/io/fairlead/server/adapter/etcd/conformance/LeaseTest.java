@@ -9,8 +9,10 @@ import io.fairlead.kv.proto.LeaseStatus;
 import io.fairlead.kv.proto.LeaseTimeToLiveResponse;
 import io.fairlead.kv.proto.WatchResponse;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.UUID;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Tests leases and the keys that are attached to them. */
@@ -142,10 +144,20 @@ class LeaseTest extends ConformanceTest {
 
     @Test
     void a_lease_that_nobody_renews_takes_its_keys_along() throws Exception {
-        long lease = etcd.grant(0, 1).getID();
-        long put = etcd.put(putting("a", "1").setLease(lease)).getHeader().getRevision();
+        long before = put("a", "0");
+        // Retry, because the lease can expire before the put on a slow machine.
+        long lease = Awaitility.await()
+                .pollInSameThread()
+                .ignoreException(StatusRuntimeException.class)
+                .until(
+                        () -> {
+                            long id = etcd.grant(0, 1).getID();
+                            putLeased("a", id);
+                            return id;
+                        },
+                        id -> id != 0);
 
-        awaitChange("a", EventType.DELETE, put);
+        awaitChange("a", EventType.DELETE, before);
 
         assertThat(etcd.timeToLive(lease).getTTL()).isEqualTo(-1);
     }

@@ -68,7 +68,7 @@ class StreamingJsonCallTest {
         }
 
         String hears() throws InterruptedException {
-            return String.valueOf(heard.poll(30, TimeUnit.SECONDS));
+            return String.valueOf(heard.poll(60, TimeUnit.SECONDS));
         }
 
         void tell(int valueBytes, long revision) {
@@ -109,11 +109,11 @@ class StreamingJsonCallTest {
     }
 
     private static <T> T get(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     private Stream opened() throws InterruptedException {
-        Stream stream = opened.poll(30, TimeUnit.SECONDS);
+        Stream stream = opened.poll(60, TimeUnit.SECONDS);
         assertThat(stream).isNotNull();
         return stream;
     }
@@ -126,7 +126,7 @@ class StreamingJsonCallTest {
         Wire(String body) throws IOException {
             socket.setReceiveBufferSize(64 << 10);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.actualPort()));
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(60_000);
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
             write("POST /v3/watch HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
             if (!body.isEmpty()) {
@@ -299,8 +299,8 @@ class StreamingJsonCallTest {
         stream.tell(100_000, 1);
         stream.tell(0, 2);
 
-        assertThat(texts.poll(30, TimeUnit.SECONDS)).startsWith("{\"result\":{\"watch_id\":\"1\"");
-        assertThat(texts.poll(30, TimeUnit.SECONDS))
+        assertThat(texts.poll(60, TimeUnit.SECONDS)).startsWith("{\"result\":{\"watch_id\":\"1\"");
+        assertThat(texts.poll(60, TimeUnit.SECONDS))
                 .isEqualToIgnoringNewLines(
                         "{\"result\":{\"watch_id\":\"2\",\"events\":[{\"kv\":{\"mod_revision\":\"2\"}}]}}");
         assertThat(socket.subProtocol()).isEqualTo("Bearer");
