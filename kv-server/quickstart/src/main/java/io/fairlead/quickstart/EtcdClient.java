@@ -70,7 +70,7 @@ final class EtcdClient implements AutoCloseable {
         return call(KV, "Put", request, PutResponse.parser());
     }
 
-    /** Puts a key that goes with its lease. */
+    /** Puts a key that is attached to a lease. */
     PutResponse put(String key, String value, long lease) {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
@@ -80,14 +80,14 @@ final class EtcdClient implements AutoCloseable {
         return call(KV, "Put", request, PutResponse.parser());
     }
 
-    /** Grants a lease and answers its id. */
+    /** Grants a lease and returns its ID. */
     long grantLease(long ttlSeconds) {
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
         return call(LEASE, "LeaseGrant", request, LeaseGrantResponse.parser()).getID();
     }
 
-    /** Renews a lease; false if it is gone. */
+    /** Renews a lease. Returns false if it no longer exists. */
     boolean keepAlive(long lease) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
@@ -99,9 +99,9 @@ final class EtcdClient implements AutoCloseable {
     /**
      * Watches all keys that begin with {@code prefix}.
      *
-     * @param from the first revision to hear of; 0 for what comes from now on
-     * @param listener hears every response, on an event loop
-     * @param onEnd called when nothing more comes
+     * @param from the start revision, or 0 for future changes only
+     * @param listener receives each response, on an event loop
+     * @param onEnd called when the stream ends or fails
      */
     void watchPrefix(String prefix, long from, Consumer<WatchResponse> listener, Runnable onEnd) {
         WatchRequest request = WatchRequest.newBuilder()

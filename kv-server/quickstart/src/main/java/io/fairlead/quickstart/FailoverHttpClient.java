@@ -32,14 +32,14 @@ final class FailoverHttpClient {
         this.members = members;
     }
 
-    /** What a member says. */
+    /** The HTTP status and JSON body of a member's response. */
     record Response(int status, JsonNode body) {
         boolean isFailure() {
             return status >= 500;
         }
     }
 
-    /** Asks each member once at most, until one has an answer that is no failure. */
+    /** Tries each member at most once, until one responds with a status below 500. */
     Response request(String method, String path, String body) throws IOException {
         int first = preferred;
         for (int tries = 1; ; tries++) {
@@ -58,7 +58,7 @@ final class FailoverHttpClient {
         }
     }
 
-    /** Asks until it is done, as long as a new leader may need. Only for what may be done twice. */
+    /** Retries a request for long enough to outlast a leader election. The request must be idempotent. */
     Response requestWithRetry(String method, String path, String body) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (true) {

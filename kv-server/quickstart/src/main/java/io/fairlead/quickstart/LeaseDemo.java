@@ -21,7 +21,10 @@ final class LeaseDemo {
 
     private final LocalCluster cluster;
     private final PrintStream out;
-    /** What the watcher knows; changed on its event loop under this. */
+    /**
+     * The service addresses that the watcher has seen, by name. Updated on its event loop while holding this object's
+     * lock.
+     */
     private final Map<String, String> found = new ConcurrentHashMap<>();
 
     private long nextRevision;
@@ -114,7 +117,7 @@ final class LeaseDemo {
         notifyAll();
     }
 
-    /** A watcher that goes on through the next member when its own dies, and misses nothing. */
+    /** A watcher that resumes at the next member when its member fails, without missing events. */
     private final class ResumingWatcher implements AutoCloseable {
         private EtcdClient client = new EtcdClient(LocalCluster.clientPort(watchedMember), 1000);
         private boolean closed;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * that responds. When the process dies, the lease expires and the address is deleted.
  */
 public final class LeaseDemoService {
-    /** Where services are found. */
+    /** The key prefix under which services register. */
     static final String PREFIX = "/services/";
 
     static final long TTL_SECONDS = 3;

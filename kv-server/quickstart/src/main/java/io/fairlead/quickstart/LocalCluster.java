@@ -29,7 +29,7 @@ final class LocalCluster implements AutoCloseable {
     private final Path data;
     private final Map<Integer, Process> members = new TreeMap<>();
 
-    /** Something is in the way; the message is one line that says what and what to do. */
+    /** Thrown when the quick start cannot continue. The message states the problem and the remedy. */
     static final class ClusterException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -39,10 +39,10 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * A cluster that is not started yet.
+     * Creates the cluster without starting it.
      *
-     * @param home of the distribution
-     * @param data where the members keep theirs
+     * @param home the distribution's root directory
+     * @param data the directory for the members' data and logs
      */
     LocalCluster(Path home, Path data) {
         this.home = home;
@@ -164,7 +164,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** The member that leads. */
+    /** Returns the number of the member that is the leader. */
     int leader() {
         for (int member = 1; member <= SIZE; member++) {
             if (process(member).isAlive()) {
@@ -179,7 +179,7 @@ final class LocalCluster implements AutoCloseable {
         throw new ClusterException("no member reports that it is the leader");
     }
 
-    /** What went wrong with a member that is no longer running, in its own words; null if all run. */
+    /** Returns the error message of a member that has exited, or null if all are running. */
     @Nullable String findFailure() {
         for (Map.Entry<Integer, Process> member : members.entrySet()) {
             if (!member.getValue().isAlive()) {
@@ -203,7 +203,7 @@ final class LocalCluster implements AutoCloseable {
         return "see " + logOf(member);
     }
 
-    /** Ends a member's process as a power failure would. */
+    /** Kills a member's process with SIGKILL. */
     void kill(int member) {
         try {
             process(member).destroyForcibly().waitFor();
@@ -218,7 +218,7 @@ final class LocalCluster implements AutoCloseable {
         stop(members.values());
     }
 
-    /** Lets processes end by themselves, if they do it in time. */
+    /** Stops processes gracefully, and kills those that do not exit in time. */
     static void stop(Collection<Process> processes) {
         processes.forEach(Process::destroy);
         processes.forEach(process -> {

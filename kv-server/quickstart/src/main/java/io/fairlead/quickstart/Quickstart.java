@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class Quickstart {
     private Quickstart() {}
 
-    /** {@code HOME DATA [--clean] [--demo [registry]]}. Exits 0, or 1 with a reason. */
+    /**
+     * Runs the quick start with the arguments {@code HOME DATA [--clean] [--demo [registry]]}. On failure, prints the
+     * reason and exits with status 1.
+     */
     public static void main(String[] arguments) {
         try {
             run(
@@ -39,7 +42,8 @@ public final class Quickstart {
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> {
-                            interrupted.countDown(); // so that members that stop now are not reported
+                            // Keeps the shutdown of the members from being reported as a failure.
+                            interrupted.countDown();
                             cluster.close();
                         },
                         "stop"));

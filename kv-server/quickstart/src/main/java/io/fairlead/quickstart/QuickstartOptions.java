@@ -15,18 +15,18 @@ record QuickstartOptions(boolean isClean, DemoKind demo) {
               --demo           write keys, kill the leader, and verify that no write is lost
               --demo registry  run services that discover each other, and upgrade one without a failed call""";
 
-    /** What can be shown. */
+    /** The demos that the quick start can run. */
     enum DemoKind {
-        /** Nothing: the members run until they are interrupted. */
+        /** No demo: the cluster runs until it is interrupted. */
         NONE,
         STORE,
         REGISTRY
     }
 
     /**
-     * Reads what was typed.
+     * Parses the command-line arguments.
      *
-     * @throws LocalCluster.ClusterException naming the word that is not known
+     * @throws LocalCluster.ClusterException if an argument is unknown
      */
     static QuickstartOptions parse(List<String> words) {
         boolean isClean = false;

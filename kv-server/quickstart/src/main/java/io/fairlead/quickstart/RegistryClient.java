@@ -5,18 +5,18 @@ import java.net.URI;
 
 /** A client for one of the registry's APIs, as a service instance uses it. */
 interface RegistryClient {
-    /** Makes the instance known, or known again. */
+    /** Registers or re-registers the instance. */
     void register(int port) throws IOException;
 
-    /** Says that the instance lives; if the answer is false it has to register again. */
+    /** Sends a heartbeat. Returns false if the instance must register again. */
     boolean renew() throws IOException;
 
-    /** Asks for no more calls. */
+    /** Marks the instance as draining, so that it receives no new calls. */
     void drain() throws IOException;
 
-    /** Takes the instance out of the registry. */
+    /** Removes the instance from the registry. */
     void deregister() throws IOException;
 
-    /** An instance of a service that takes calls; fails if there is none. */
+    /** Returns the address of an available instance of a service, or throws if there is none. */
     URI resolveInstance(String service) throws IOException;
 }

@@ -123,7 +123,7 @@ final class RegistryDemo {
         return members.requestWithRetry("GET", path, "").body();
     }
 
-    /** How many instances a service has. */
+    /** Returns the number of registered instances of a service. */
     private int instanceCount(String service) {
         try {
             return get("/registry/v1/services/" + service).path("instances").size();

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class RegistryDemoService implements AutoCloseable {
     static final int TTL_SECONDS = 5;
 
-    /** Who has found this instance just before it drained may still call. */
+    /** How long to keep serving after draining, for callers that resolved this instance just before. */
     private static final long LATECOMERS_MILLIS = 500;
 
     private static final int MAX_CALL_SECONDS = 1;
@@ -36,7 +36,7 @@ public final class RegistryDemoService implements AutoCloseable {
     private final ScheduledFuture<?> heartbeats;
     private boolean isLeaving;
 
-    /** Takes calls, and is registered through {@code door} from now on. */
+    /** Starts the HTTP server, registers the instance and begins sending heartbeats. */
     RegistryDemoService(RegistryClient door, String id) throws IOException {
         this.door = door;
         this.id = id;
@@ -48,7 +48,10 @@ public final class RegistryDemoService implements AutoCloseable {
         heartbeats = heart.scheduleWithFixedDelay(this::sendHeartbeat, 1, 1, TimeUnit.SECONDS);
     }
 
-    /** {@code rest|eureka SERVICE ID MEMBER...}: runs until it is told to stop, or whoever has started it is gone. */
+    /**
+     * Runs an instance with the arguments {@code rest|eureka SERVICE ID MEMBER...}, until it is stopped or its parent
+     * process exits.
+     */
     public static void main(String[] arguments) throws IOException {
         FailoverHttpClient members = new FailoverHttpClient(
                 Arrays.stream(arguments).skip(3).map(URI::create).toList());
@@ -86,11 +89,11 @@ public final class RegistryDemoService implements AutoCloseable {
                 door.register(server.getAddress().getPort());
             }
         } catch (IOException e) {
-            // No member answers: the next beat tries again.
+            // No member responded. The next heartbeat tries again.
         }
     }
 
-    /** Gets no new calls, ends those under way, and leaves the registry. */
+    /** Shuts down gracefully: drains the instance, completes in-flight calls and deregisters. */
     @Override
     public void close() {
         try {
@@ -109,7 +112,7 @@ public final class RegistryDemoService implements AutoCloseable {
         }
     }
 
-    /** From now on a heartbeat must not bring the instance back. */
+    /** Drains the instance, and keeps later heartbeats from registering it again. */
     private synchronized void drain() throws IOException {
         isLeaving = true;
         door.drain();

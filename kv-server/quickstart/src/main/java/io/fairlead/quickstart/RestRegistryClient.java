@@ -42,7 +42,7 @@ final class RestRegistryClient implements RegistryClient {
         return resolve(members, service);
     }
 
-    /** Whom the registry chooses. */
+    /** Returns the address of the instance that the registry selects for a service. */
     static URI resolve(FailoverHttpClient members, String service) throws IOException {
         FailoverHttpClient.Response answer = members.request("GET", SERVICES + service + "/resolve", "");
         JsonNode chosen = answer.body().path("instances").path(0);

@@ -18,7 +18,7 @@ public final class ServerCdsTraining {
 
     private ServerCdsTraining() {}
 
-    /** Calls the member whose port for clients is {@code arguments[0]}. */
+    /** Sends the requests to the client port given as the first argument. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int port = Integer.parseInt(arguments[0]);
         try (EtcdClient client = new EtcdClient(port, PATIENCE_MILLIS)) {
@@ -40,6 +40,6 @@ public final class ServerCdsTraining {
                     .build();
             web.send(request, HttpResponse.BodyHandlers.discarding());
         }
-        System.exit(0); // The client's threads would stay for a while.
+        System.exit(0); // Exit now instead of waiting for the client's threads to stop.
     }
 }

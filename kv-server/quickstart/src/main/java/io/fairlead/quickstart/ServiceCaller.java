@@ -18,7 +18,7 @@ final class ServiceCaller {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** What a service answers; anything but 200 is a failure. */
+    /** Sends a GET request and returns the body. Throws unless the status is 200. */
     String get(URI address) throws IOException {
         try {
             HttpResponse<String> response = http.send(

@@ -34,12 +34,12 @@ final class TrafficGenerator {
         thread.setDaemon(true);
     }
 
-    /** Calls from now on. */
+    /** Starts making calls on a background thread. */
     void start() {
         thread.start();
     }
 
-    /** Calls once, which does not count; says who has answered. */
+    /** Makes one call without recording it, and returns the ID of the instance that responded. */
     String call() throws IOException {
         return calls.get(RestRegistryClient.resolve(members, caller).resolve("/" + called));
     }
@@ -65,17 +65,17 @@ final class TrafficGenerator {
         failures.add(why);
     }
 
-    /** How many calls an instance has answered. */
+    /** Returns the number of calls that an instance has served. */
     synchronized int responseCount(String instance) {
         return answers.getOrDefault(instance, 0);
     }
 
-    /** Why calls have failed. */
+    /** Returns the error messages of the failed calls. */
     synchronized List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /** Who has answered how often. */
+    /** Summarizes the calls, the failures and the responses per instance. */
     @Override
     public synchronized String toString() {
         return "%s called %s %d times, %d failed, the slowest took %d ms; responses: %s"
@@ -88,7 +88,7 @@ final class TrafficGenerator {
                         answers);
     }
 
-    /** Makes no more calls, and waits for the one under way. */
+    /** Stops making calls, and waits for the in-flight call. */
     void stop() {
         isStopped = true;
         try {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What may be typed behind {@code ./quickstart}. */
+/** Tests the parsing of the arguments of {@code ./quickstart}. */
 class QuickstartOptionsTest {
     private static QuickstartOptions options(String typed) {
         return QuickstartOptions.parse(List.of(typed.split(" ")));

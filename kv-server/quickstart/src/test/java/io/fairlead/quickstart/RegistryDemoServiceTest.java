@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The services of the registry's tour, and one member. */
+/** Tests the services of the registry demo against a single member. */
 class RegistryDemoServiceTest {
     private final List<RegistryDemoService> services = new ArrayList<>();
     private TestMember member;

@@ -38,7 +38,7 @@ public final class BackupTool {
         System.exit(commandLine().execute(arguments));
     }
 
-    /** The command, ready to be executed. */
+    /** Creates the picocli command line with its error handler. */
     public static CommandLine commandLine() {
         return new CommandLine(new BackupTool()).setExecutionExceptionHandler((failure, command, parsed) -> {
             if (failure instanceof IOException

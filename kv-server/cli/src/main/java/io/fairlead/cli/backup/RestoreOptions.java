@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** The command-line options shared by all commands that restore a cluster from a backup. */
 public final class RestoreOptions {
-    /** More revisions than any cluster creates between two backups. */
+    /** The default revision increase, which is more than any cluster creates between two backups. */
     private static final long DEFAULT_REVISION_BUMP = 1_000_000_000;
 
     @Option(

@@ -24,7 +24,7 @@ public final class CdsTraining {
 
     private CdsTraining() {}
 
-    /** The entry point; takes where the member serves clients. */
+    /** Runs the commands against the client endpoint given as the first argument. */
     public static void main(String[] arguments) {
         Kvctl.useJdkLogging();
         NettyPreloader.start();

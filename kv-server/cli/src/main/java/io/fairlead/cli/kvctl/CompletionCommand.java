@@ -8,7 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl completion}. */
+/** Implements the {@code kvctl completion} command. */
 @Command(
         name = "completion",
         description = "Prints a shell completion script for bash or zsh.",
@@ -25,9 +25,9 @@ final class CompletionCommand implements Runnable {
     private String shell = "";
 
     /**
-     * Creates one.
+     * Creates the command.
      *
-     * @param all makes the tree of all commands
+     * @param all builds the complete command tree
      */
     CompletionCommand(CommandContext session, Supplier<CommandLine> all) {
         this.session = session;

@@ -14,12 +14,12 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 final class HelpFormatter {
     private static final int WIDTH = 100;
 
-    /** What stands behind it. */
+    /** Matches the space that follows a sentence. */
     private static final Pattern FIRST_SENTENCE = Pattern.compile("(?<=[.:]) (?=[A-Z])");
 
     private HelpFormatter() {}
 
-    /** Arranges the pages of a command and of those below it. */
+    /** Configures the help layout of a command and its subcommands. */
     static void configure(CommandLine command) {
         UsageMessageSpec page = command.getCommandSpec().usageMessage();
         page.width(WIDTH)
@@ -47,7 +47,7 @@ final class HelpFormatter {
         command.getSubcommands().values().forEach(HelpFormatter::configure);
     }
 
-    /** The first sentence by itself: lists of commands have that alone. */
+    /** Puts the first sentence on its own line, because command lists show only the first line. */
     private static String[] splitFirstSentence(String... description) {
         return Stream.of(description)
                 .flatMap(text -> Stream.of(FIRST_SENTENCE.split(text, 2)))

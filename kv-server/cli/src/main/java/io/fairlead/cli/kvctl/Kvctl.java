@@ -75,7 +75,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "for example KVCTL_ENDPOINTS=10.0.0.1:2379 or ETCDCTL_ENDPOINTS=10.0.0.1:2379."
         })
 public final class Kvctl {
-    /** In the order of the help page. */
+    /** The command names, in the order in which the help lists them. */
     private static final List<String> COMMANDS = List.of(
             "get",
             "put",
@@ -124,7 +124,7 @@ public final class Kvctl {
         this.arguments = new ArrayList<>(List.of(arguments));
     }
 
-    /** Only the class of the command that was called is loaded, since every class costs time. */
+    /** Creates a command by name. Only the invoked command's class is loaded, which shortens startup. */
     private Object createCommand(String name) {
         return switch (name) {
             case "get" -> new GetCommand(session);
@@ -180,12 +180,12 @@ public final class Kvctl {
         System.exit(run(Terminal.ofProcess(environment), environment, LosslessUtf8.recoverArguments(arguments)));
     }
 
-    /** Setting up the log of a server would take longer than most commands. */
+    /** Makes Netty use JDK logging, because initializing the server's logging would take longer than most commands. */
     static void useJdkLogging() {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
     }
 
-    /** Runs one command and answers the exit code. */
+    /** Runs one command and returns the exit code. */
     static int run(Terminal terminal, Map<String, String> environment, String... arguments) {
         try (CommandContext session = new CommandContext(terminal, environment)) {
             Kvctl kvctl = new Kvctl(session, arguments);
@@ -199,7 +199,7 @@ public final class Kvctl {
         }
     }
 
-    /** The tree of all commands, to look at. */
+    /** Builds the complete command tree, for inspection by tests. */
     static CommandLine fullCommandLine() {
         Map<String, String> environment = Map.of();
         return new Kvctl(new CommandContext(Terminal.ofProcess(environment), environment)).commandLine(COMMANDS);
@@ -214,7 +214,7 @@ public final class Kvctl {
         }
         CommandLine root = commandLine(matchingCommands(commandName()));
         if (arguments.contains("--help") || arguments.contains("-h")) {
-            HelpFormatter.configure(root); // It takes a while, so other commands go without.
+            HelpFormatter.configure(root); // This is slow, so it is done only for help output.
         }
         return root.setAbbreviatedSubcommandsAllowed(true)
                 .setExpandAtFiles(false)
@@ -234,7 +234,10 @@ public final class Kvctl {
                 .execute(arguments.toArray(String[]::new));
     }
 
-    /** Defragmenting responds when the space is free, which can take minutes. */
+    /**
+     * Returns a global option's value from the environment. For defrag, which can take minutes, the timeout defaults to
+     * 10 minutes.
+     */
     private @Nullable String defaultValue(OptionSpec option) {
         String value = environmentValue(option);
         return value == null
@@ -251,7 +254,7 @@ public final class Kvctl {
         return root;
     }
 
-    /** The first argument that is neither an option nor the value of one. */
+    /** Returns the first argument that is neither an option nor an option's value. */
     private String commandName() {
         CommandSpec options = CommandSpec.forAnnotatedObject(session.options());
         for (int i = 0; i < arguments.size(); i++) {
@@ -266,7 +269,7 @@ public final class Kvctl {
         return "";
     }
 
-    /** The command of this name, or the only one that begins so; all of them if there is none. */
+    /** Returns the command that matches the name exactly or by a unique prefix, or else all commands. */
     private static List<String> matchingCommands(String called) {
         if (COMMANDS.contains(called)) {
             return List.of(called);
@@ -276,7 +279,7 @@ public final class Kvctl {
         return alike.size() == 1 ? alike : COMMANDS;
     }
 
-    /** Takes away what stands behind {@code --}: it is for another program. */
+    /** Removes and returns the arguments after {@code --}, which are the command line of a child process. */
     private List<String> extractProgramArguments() {
         int separator = arguments.indexOf("--");
         if (separator < 0) {

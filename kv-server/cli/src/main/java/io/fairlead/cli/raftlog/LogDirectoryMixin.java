@@ -26,7 +26,7 @@ final class LogDirectoryMixin {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
 
-    /** Something to do with one log. */
+    /** A callback for each log that is found. */
     interface Visitor {
         void visit(Path path, LogInspector log) throws IOException;
     }
@@ -63,7 +63,7 @@ final class LogDirectoryMixin {
         try (Stream<Path> files = Files.list(path)) {
             return files.anyMatch(file -> String.valueOf(file.getFileName()).matches("[0-9a-f]{16}\\.log"));
         } catch (IOException e) {
-            return false; // Gone, or not ours to look at.
+            return false; // The directory was deleted or is not readable.
         }
     }
 }

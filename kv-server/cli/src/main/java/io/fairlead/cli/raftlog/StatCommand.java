@@ -79,7 +79,7 @@ final class StatCommand implements Callable<Integer> {
                 tally.closed ? "closed" : "open");
     }
 
-    /** What the batches of one segment come to. */
+    /** The log state that results from the batches of one segment. */
     private static final class SegmentSummary {
         private long lastBatch;
         private EntryId last;

@@ -25,7 +25,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code bin/force-new-cluster}: see {@link DisasterRecovery}. */
+/**
+ * The {@code bin/force-new-cluster} command, which recovers from permanent quorum loss with {@link DisasterRecovery}.
+ */
 @Command(
         name = "force-new-cluster",
         mixinStandardHelpOptions = true,
@@ -89,7 +91,7 @@ public final class ForceNewCluster implements Callable<Integer> {
         System.exit(commandLine().execute(arguments));
     }
 
-    /** The command, ready to be executed. */
+    /** Creates the picocli command line with its error handler. */
     public static CommandLine commandLine() {
         ForceNewCluster recovery = new ForceNewCluster();
         return new CommandLine(recovery).setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -164,7 +166,7 @@ public final class ForceNewCluster implements Callable<Integer> {
         }
     }
 
-    /** Reads an id as logs and clients print it. */
+    /** Parses a hexadecimal member ID, as printed by logs and clients. */
     static final class HexId implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What clients see after a restore, a forced recovery or a crash of all members. */
+/** Tests the behavior that clients observe after a restore, a forced recovery or a crash of all members. */
 @Timeout(180)
 @Tag("extended")
 class RestoreClientsTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands for grants, API tokens and anonymous roles. */
+/** Tests the kvctl commands for grants, API tokens and anonymous roles. */
 @Tag("extended")
 @TestInstance(Lifecycle.PER_CLASS)
 class AccessCommandsTest {

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a command printed, and how it ended.
+ * The exit code and output of a command.
  *
- * @param out as text that keeps every byte
+ * @param out the standard output, decoded without losing any byte
  */
 record CommandRun(int exitCode, String out, String err) {
     private static final long PATIENCE_SECONDS = 60;
@@ -54,7 +54,7 @@ record CommandRun(int exitCode, String out, String err) {
             Process process = builder.start();
             if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new AssertionError("does not end: " + command);
+                throw new AssertionError("timed out: " + command);
             }
             return new CommandRun(process.exitValue(), text(Files.readAllBytes(out)), text(Files.readAllBytes(err)));
         } finally {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands for the documents of a namespace. */
+/** Tests the kvctl commands for configuration documents and namespaces. */
 @Tag("extended")
 class ConfigCommandsTest {
     private static CommandRun run(TestMember member, String command) {

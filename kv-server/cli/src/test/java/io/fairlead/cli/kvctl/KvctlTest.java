@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What kvctl does that etcdctl does not, or does otherwise. */
+/** Tests the behavior of kvctl that differs from or goes beyond etcdctl. */
 @TestInstance(Lifecycle.PER_CLASS)
 class KvctlTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -52,7 +52,7 @@ class KvctlTest {
         return CommandRun.kvctl(Map.of("KVCTL_ENDPOINTS", endpoint()), "", arguments);
     }
 
-    /** What a person sees. */
+    /** Runs kvctl as if on a terminal, and returns its output. */
     private String seen(String... arguments) {
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(screen, false, StandardCharsets.UTF_8);

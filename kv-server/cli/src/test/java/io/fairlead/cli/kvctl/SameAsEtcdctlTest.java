@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The command lines of {@code kvctl/commands.txt}, with etcdctl on one cluster and with kvctl on another: both print the
- * same and end with the same code. {@code -Detcdctl=PATH} names another etcdctl than the one that is installed; lines that
- * begin with {@code [3.6]} are compared with one of that version alone.
+ * Runs each line of {@code kvctl/commands.txt} with etcdctl on one cluster and kvctl on another, and compares output
+ * and exit codes. {@code -Detcdctl=PATH} selects the etcdctl binary. Lines that begin with {@code [3.6]} are compared
+ * only with etcdctl 3.6.
  */
 @Tag("extended")
 class SameAsEtcdctlTest {
     private static final String ETCDCTL = System.getProperty("etcdctl", "etcdctl");
 
-    /** A command line and what stands on standard input. */
+    /** A command line and its standard input. */
     private record Line(boolean isNew, List<String> words, String input) {
         private static final String NEW = "[3.6] ";
 
@@ -44,19 +44,19 @@ class SameAsEtcdctlTest {
         }
     }
 
-    /** One of the two clusters, and what only it has. */
+    /** One of the two clusters under comparison, with its port and most recent lease ID. */
     private static final class Side {
         private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted with TTL\\(\\d+s\\)\n");
 
         private static final List<Pattern> IDENTITY = Stream.of(
-                        "\\b\\d{15,20}\\b", // ids
-                        "\\b[0-9a-f]{12,16}\\b", // printed without leading zeros
-                        "(?<=\"ttl\":|\"TTL\" : )(5\\d\\d|600)\\b", // what is left of a lease of 600 s
+                        "\\b\\d{15,20}\\b", // decimal IDs
+                        "\\b[0-9a-f]{12,16}\\b", // hexadecimal IDs, printed without leading zeros
+                        "(?<=\"ttl\":|\"TTL\" : )(5\\d\\d|600)\\b", // the remaining TTL of a 600 s lease
                         "127\\.0\\.0\\.1:\\d+",
                         "\\b[0-9.]+(µs|ms|s)\\b",
                         "(?<=\"(dbSize|dbSizeInUse|hash|raft_term|raftTerm|raftIndex|raftAppliedIndex)\":)\\d+",
                         "(?<=\"(Hash|RaftTerm)\" : )\\d+",
-                        "(?<=OWN, )\\d+(?=, \\d+\n)") // a checksum
+                        "(?<=OWN, )\\d+(?=, \\d+\n)") // a key hash
                 .map(Pattern::compile)
                 .toList();
 
@@ -77,7 +77,10 @@ class SameAsEtcdctlTest {
                     .toArray(String[]::new);
         }
 
-        /** Keeps the id of a lease for the next commands, and takes out what differs from cluster to cluster. */
+        /**
+         * Masks the values in a command's output that differ between clusters, and saves a granted lease ID for later
+         * commands.
+         */
         String common(CommandRun run) {
             Matcher granted = GRANTED.matcher(run.out());
             if (granted.matches()) {
@@ -125,7 +128,7 @@ class SameAsEtcdctlTest {
         }
     }
 
-    /** What etcdctl says of itself; nothing if there is none. */
+    /** Returns the output of {@code etcdctl version}, or an empty string if etcdctl is not installed. */
     private static String version() throws InterruptedException {
         try {
             return CommandRun.program(Map.of("ETCDCTL_API", "3"), "", List.of(ETCDCTL, "version"))

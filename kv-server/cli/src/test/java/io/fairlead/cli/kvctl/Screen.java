@@ -7,17 +7,17 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Calls kvctl for one cluster, as a script or, with answers, as somebody who sits there. */
+/** Runs kvctl against one member, either like a script or like an interactive user. */
 public record Screen(int port) {
-    /** What was printed, results and errors, and how it ended. */
+    /** A command's exit code, and its combined standard output and standard error. */
     public record Shown(int exitCode, String text) {}
 
-    /** Nobody looks. */
+    /** Runs a command without a terminal. */
     public Shown call(String... arguments) {
         return call("", false, arguments);
     }
 
-    /** Somebody looks, and types. */
+    /** Runs a command on a simulated terminal, and types the given reply to its prompt. */
     public Shown type(String answer, String... arguments) {
         return call(answer + "\n", true, arguments);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** kvctl as it is installed, in a terminal that {@code script} of util-linux makes. */
+/** Tests the installed kvctl script in a pseudo-terminal created by util-linux's {@code script}. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("extended")
 class ScreenTest {
@@ -41,7 +41,7 @@ class ScreenTest {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "there is no /usr/bin/script: install util-linux");
         Path sources = Path.of("../dist/src/dist").toAbsolutePath();
         Files.createDirectory(home.resolve("bin"));
-        // A copy: kvctl follows links to find its library.
+        // Copy the script, because it resolves symbolic links to find its lib directory.
         Files.copy(sources.resolve("bin/kvctl"), home.resolve("bin/kvctl"), StandardCopyOption.COPY_ATTRIBUTES);
         writeLibrary(Files.createDirectory(home.resolve("lib")).resolve("all.jar"));
         for (String shared : List.of("conf", "lib/scripts")) {
@@ -50,7 +50,7 @@ class ScreenTest {
         member = new TestMember();
     }
 
-    /** A jar that stands for all that this test runs with. */
+    /** Writes a jar whose manifest refers to this test's whole class path. */
     private static void writeLibrary(Path jar) throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -70,13 +70,13 @@ class ScreenTest {
         }
     }
 
-    /** What stands on the screen when a command has ended, and somebody has typed {@code answers}, each when asked. */
+    /** Runs a command, types one line at each prompt, and returns the terminal output. */
     private String type(String command, String... answers) throws Exception {
         return typeBehind(
                 ": ", command, Stream.of(answers).map(answer -> answer + "\n").toList());
     }
 
-    /** The same, with keys that are typed whenever {@code prompt} has come. */
+    /** Runs a command, types the next keys each time {@code prompt} appears, and returns the terminal output. */
     private String typeBehind(String prompt, String command, List<String> keys) throws Exception {
         ProcessBuilder builder = new ProcessBuilder("script", "-qec", "bin/kvctl " + command, "/dev/null")
                 .directory(home.toFile())
@@ -102,7 +102,7 @@ class ScreenTest {
         int from = screen.length();
         while (screen.indexOf(end, from) < 0) {
             int next = out.read();
-            assertThat(next).as("it asks, behind: %s", screen).isNotNegative();
+            assertThat(next).as("expected a prompt after: %s", screen).isNotNegative();
             screen.append((char) next);
         }
     }

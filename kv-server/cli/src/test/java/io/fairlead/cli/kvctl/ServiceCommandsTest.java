@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands for services. */
+/** Tests the {@code kvctl service} commands. */
 @Tag("extended")
 class ServiceCommandsTest {
     private static CommandRun run(TestMember member, String command) {

@@ -96,7 +96,7 @@ class ZooKeeperImportTest {
 
     private void checkUnusualFiles(String arguments, List<Path> snapshots, List<Path> logs) throws Exception {
         byte[] newest = Files.readAllBytes(snapshots.get(2));
-        Path fuzzy = Files.write(snapshots.get(1), newest); // It shows writes after the zxid in its name.
+        Path fuzzy = Files.write(snapshots.get(1), newest); // This snapshot contains writes after the zxid in its name.
         Files.write(snapshots.get(2), Arrays.copyOf(newest, newest.length / 2));
         CommandRun fallback = run(arguments);
         assertThat(fallback.err()).contains("skipping", "incomplete");
@@ -184,7 +184,7 @@ class ZooKeeperImportTest {
         return nodes;
     }
 
-    /** Oldest first. */
+    /** Lists ZooKeeper's data files, oldest first. */
     private static List<Path> files(Path directory) throws Exception {
         try (Stream<Path> files = Files.list(directory.resolve("version-2"))) {
             return files.sorted((a, b) -> Long.compare(zxidOf(a), zxidOf(b))).toList();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What {@code raftlog} prints, and that it changes nothing, even beside the log's owner. */
+/** Tests the output of {@code raftlog}, and that it modifies no files, even while the log is open for writing. */
 class RaftLogToolTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 0xC1, 1, 0xA, 7);
 

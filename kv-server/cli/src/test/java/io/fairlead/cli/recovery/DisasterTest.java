@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three real processes are killed for good; {@code force-new-cluster} goes on with the third. */
+/** Kills two of three server processes, and recovers the cluster from the third with {@code force-new-cluster}. */
 @Timeout(240)
 @Tag("extended")
 class DisasterTest {
@@ -129,7 +129,7 @@ class DisasterTest {
             cluster.start(1);
             cluster.awaitServing(0);
             assertThat(put(cluster, 0, "elsewhere")).isEqualTo(oldCluster);
-            Awaitility.await("the old members are told")
+            Awaitility.await("the old members log their exclusion")
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> Files.readString(cluster.logFile(0)).contains("is no longer part of it"));
             assertThat(get(cluster, 2, "elsewhere").getCount()).isZero();

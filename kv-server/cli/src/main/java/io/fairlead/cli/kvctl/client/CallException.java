@@ -12,10 +12,10 @@ public final class CallException extends CommandException {
     private final boolean wasSent;
 
     /**
-     * Creates one.
+     * Creates the exception.
      *
-     * @param reason what the member said, or why it said nothing
-     * @param wasSent false if the member surely has not heard of the call
+     * @param reason the member's error message, or the reason why there was no response
+     * @param wasSent false if the request certainly did not reach the member
      */
     CallException(Endpoint endpoint, GrpcStatus status, String reason, boolean wasSent) {
         super(FAILED, reason + " (" + endpoint + ")" + ErrorHints.suffixFor(status, reason));
@@ -28,7 +28,7 @@ public final class CallException extends CommandException {
         return status;
     }
 
-    /** Without the member and the advice. */
+    /** Returns the error message without the endpoint and the hint. */
     public String reason() {
         return reason;
     }
@@ -38,17 +38,20 @@ public final class CallException extends CommandException {
         return status == GrpcStatus.NOT_FOUND;
     }
 
-    /** Whether the endpoint does not know the request. */
+    /** Returns whether the endpoint does not implement the request. */
     public boolean isUnsupported() {
         return status == GrpcStatus.UNIMPLEMENTED;
     }
 
-    /** Whether the member does not answer, or not in time; else it has refused. */
+    /** Returns whether the member was unavailable or timed out, as opposed to rejecting the request. */
     boolean isUnavailableOrTimedOut() {
         return status == GrpcStatus.UNAVAILABLE || status == GrpcStatus.DEADLINE_EXCEEDED;
     }
 
-    /** Whether another member may be asked the same: always what does no harm twice, else if nobody has heard of it. */
+    /**
+     * Returns whether the request may be retried at another member: it was never sent, or it is idempotent and the
+     * member is unavailable.
+     */
     public boolean canFailOver(boolean mayRepeat) {
         return !wasSent || (mayRepeat && status == GrpcStatus.UNAVAILABLE);
     }

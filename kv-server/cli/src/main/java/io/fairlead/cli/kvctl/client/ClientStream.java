@@ -50,7 +50,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
     private boolean isAsked;
     private boolean hasEnded;
 
-    /** How a call ended; no more comes. */
+    /** The final status of a call, queued after its last response. */
     private record End(GrpcStatus status, String reason) {}
 
     ClientStream(Endpoint endpoint, Parser<A> parser) {
@@ -75,22 +75,22 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
         Future<?> unused = context().writeAndFlush(new DefaultHttp2DataFrame(framed));
     }
 
-    /** Says that no more messages come. */
+    /** Half-closes the call, which signals that the client sends no more messages. */
     public void end() {
         Future<?> unused = context().writeAndFlush(new DefaultHttp2DataFrame(Unpooled.EMPTY_BUFFER, true));
     }
 
-    /** The next answer, however long it takes; null if the call has ended well. */
+    /** Waits without a timeout for the next response. Returns null if the call has completed successfully. */
     public @Nullable A next() {
         return next(Long.MAX_VALUE);
     }
 
     /**
-     * The next answer.
+     * Waits for the next response.
      *
-     * @param nanos it has to come within this time
-     * @return null if the call has ended well
-     * @throws CallException if it has not, or nothing has come
+     * @param nanos the timeout
+     * @return the response, or null if the call has completed successfully
+     * @throws CallException if the call failed or the timeout expired
      */
     @Nullable @SuppressWarnings("unchecked")
     A next(long nanos) {
@@ -167,7 +167,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
         }
     }
 
-    /** Only what is no printable ASCII has been encoded. */
+    /** Decodes a {@code grpc-message} header. Unlike in a query string, a plus sign is literal. */
     private static String percentDecode(String message) {
         return QueryStringDecoder.decodeComponent(message.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
@@ -179,7 +179,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
         }
     }
 
-    /** One read does not always bring a whole message. */
+    /** Keeps reading until the requested message is complete, because it may span several reads. */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (isAsked && !hasEnded) {
@@ -198,7 +198,7 @@ public final class ClientStream<A> extends SimpleChannelInboundHandler<Http2Stre
         end(GrpcStatus.UNAVAILABLE, "the connection was lost: " + cause.getMessage());
     }
 
-    /** Ends the call for both sides. */
+    /** Cancels the call by resetting its stream. */
     @Override
     public void close() {
         Future<?> unused = context().writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL));

@@ -27,7 +27,7 @@ public record ClientTlsConfig(
         @Nullable File key,
         boolean skipsVerification,
         boolean encryptsByDefault) {
-    /** What a connection is encrypted with; null if it is not. */
+    /** Returns the TLS context for an endpoint, or null if the connection uses plaintext. */
     @Nullable SslContext contextFor(Endpoint endpoint) {
         boolean isAskedFor = endpoint.scheme().isEmpty()
                 ? encryptsByDefault || caFile != null || certificate != null

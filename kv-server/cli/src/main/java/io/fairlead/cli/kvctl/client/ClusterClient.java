@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterClient implements AutoCloseable {
     private static final long FOREVER_NANOS = TimeUnit.DAYS.toNanos(10_000);
 
-    /** gRPC has room for eight digits; what may take longer gets none. */
+    /**
+     * The largest value that fits the eight digits of {@code grpc-timeout}. Calls with longer timeouts omit the header.
+     */
     private static final long LONGEST_TIMEOUT_MILLIS = 99_999_999;
 
     private final Config config;
@@ -41,15 +43,15 @@ public final class ClusterClient implements AutoCloseable {
     private volatile @Nullable String token;
 
     /**
-     * How to come to the members.
+     * The connection settings.
      *
-     * @param user null for nobody in particular
-     * @param apiToken used instead of {@code user}; null if there is none
-     * @param dialTimeout for each member
-     * @param timeout for each command
-     * @param keepAliveTime how often a silent connection is tried
-     * @param keepAliveTimeout how long that may take
-     * @param journal hears of each call
+     * @param user the user's credentials, or null for anonymous access
+     * @param apiToken a token to use instead of {@code user}, or null
+     * @param dialTimeout the timeout for connecting to one member
+     * @param timeout the timeout for one command
+     * @param keepAliveTime the interval between keepalive pings
+     * @param keepAliveTimeout the timeout for the response to a ping
+     * @param journal receives a debug message for each call
      */
     public record Config(
             List<Endpoint> endpoints,
@@ -62,14 +64,14 @@ public final class ClusterClient implements AutoCloseable {
             Duration keepAliveTimeout,
             Consumer<String> journal) {}
 
-    /** Who asks. */
+    /** A user name and password. */
     public record Credentials(String name, String password) {}
 
     public ClusterClient(Config config) {
         this.config = config;
     }
 
-    /** For those who have something else to ask than calls. */
+    /** Returns the connection settings, which the HTTP client shares. */
     public Config config() {
         return config;
     }
@@ -78,22 +80,24 @@ public final class ClusterClient implements AutoCloseable {
         return config.endpoints();
     }
 
-    /** Asks any member for something that changes nothing. */
+    /** Sends an idempotent request, and fails over if the member is unavailable. */
     public <A> A read(String method, MessageLite request, Parser<A> answer) {
         return call(method, request, answer, config.timeout().toNanos(), true);
     }
 
-    /** Has any member change something; once at most. */
+    /** Sends a write at most once. Fails over only if the request was not sent. */
     public <A> A write(String method, MessageLite request, Parser<A> answer) {
         return write(method, request, answer, Duration.ZERO);
     }
 
-    /** The same for what takes so much longer than a command. */
+    /** Sends a slow write at most once, with {@code extraTimeout} added to the command timeout. */
     public <A> A write(String method, MessageLite request, Parser<A> answer, Duration longer) {
         return call(method, request, answer, config.timeout().plus(longer).toNanos(), false);
     }
 
-    /** Waits for what may take days. The same is asked again if a member is lost meanwhile, so it has to do no harm. */
+    /**
+     * Sends a request that may block indefinitely. It must be idempotent, because it is retried if the member fails.
+     */
     public <A> A callWithoutTimeout(String method, MessageLite request, Parser<A> answer) {
         return call(method, request, answer, FOREVER_NANOS, true);
     }
@@ -112,7 +116,7 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /** Prefers the next member, since this one does not go on. */
+    /** Switches to the next endpoint for subsequent calls. */
     public void failOver() {
         preferred.getAndIncrement();
     }
@@ -121,12 +125,12 @@ public final class ClusterClient implements AutoCloseable {
         return endpoints().get(preferred.get() % endpoints().size());
     }
 
-    /** Asks this member and no other. */
+    /** Sends a request to a specific member, without failover. */
     public <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> answer) {
         return callMember(endpoint, method, request, answer, config.timeout());
     }
 
-    /** Asks this member for something that takes its time. */
+    /** Sends a request to a specific member with the given timeout, without failover. */
     <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> answer, Duration timeout) {
         return call(endpoint, method, request, answer, timeout.toNanos());
     }
@@ -153,7 +157,8 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Opens a call that goes on until somebody ends it. It fails when the member has lost the others, instead of being silent.
+     * Opens a streaming call at any reachable member. The stream fails instead of stalling if that member loses its
+     * leader.
      */
     public <A> ClientStream<A> openStream(String method, Parser<A> answers) {
         for (int failures = 1; ; failures++) {
@@ -168,10 +173,11 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /** The same for this member and no other. */
+    /** Opens a streaming call at a specific member, without failover. */
     <A> ClientStream<A> openStream(Endpoint endpoint, String method, Parser<A> answers) {
         Map<String, String> metadata = metadata(endpoint);
-        if (!method.equals("etcdserverpb.Maintenance/Snapshot")) { // A cluster without a quorum is recovered from one.
+        // A snapshot must work without a leader, because it is needed to recover from quorum loss.
+        if (!method.equals("etcdserverpb.Maintenance/Snapshot")) {
             metadata.put("hasleader", "true");
         }
         config.journal().accept(method + " at " + endpoint + " (stream opened)");
@@ -193,7 +199,7 @@ public final class ClusterClient implements AutoCloseable {
         return metadata;
     }
 
-    /** Tokens are good for all members. */
+    /** Authenticates at one member, and returns a token that is valid at all members. */
     private String authenticate(Endpoint endpoint, Credentials user) {
         ClientStream<AuthenticateResponse> call = connection(endpoint)
                 .startCall("etcdserverpb.Auth/Authenticate", AuthenticateResponse.parser(), Map.of());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record Endpoint(String text, String scheme, String host, int port) {
     private static final int DEFAULT_PORT = 2379;
 
-    /** Reads {@code host:port} or a URL. */
+    /** Parses {@code host:port} or a URL. */
     public static Endpoint parse(String text) {
         int colon = text.indexOf("://");
         String scheme = colon < 0 ? "" : text.substring(0, colon);
@@ -24,14 +24,14 @@ public record Endpoint(String text, String scheme, String host, int port) {
                 return new Endpoint(text, scheme, uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());
             }
         } catch (URISyntaxException e) {
-            // told below
+            // Reported by the exception below.
         }
         throw new CommandException(
                 CommandException.BAD_ARGUMENTS,
                 "invalid endpoint '" + text + "': use host:port, http://host:port or https://host:port");
     }
 
-    // What a record has by itself is linked at its first use, which is a twentieth of a short command.
+    // Written by hand, because linking a record's generated methods takes 5% of a short command's run time.
     @Override
     public int hashCode() {
         return text.hashCode();

@@ -55,11 +55,11 @@ final class EventLines implements Flow.Subscriber<String> {
 
     @Override
     public void onError(Throwable failure) {
-        // The request fails with it.
+        // The HTTP request reports this failure to its caller.
     }
 
     @Override
     public void onComplete() {
-        // The request returns.
+        // Nothing to do: the HTTP request returns when the stream ends.
     }
 }

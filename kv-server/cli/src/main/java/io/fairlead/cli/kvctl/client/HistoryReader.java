@@ -20,7 +20,10 @@ public final class HistoryReader {
 
     private HistoryReader() {}
 
-    /** Shows them up to now, oldest first, as a watcher is told of them that begins where the history does. */
+    /**
+     * Passes all retained changes up to the current revision to the consumer, oldest first, by watching from the oldest
+     * revision.
+     */
     public static void read(ClusterClient client, RequestRange range, Consumer<Event> events) {
         RangeRequest any = RangeRequest.newBuilder()
                 .setKey(range.key())
@@ -36,7 +39,10 @@ public final class HistoryReader {
         }
     }
 
-    /** Returns 0 when all were shown, or where the history begins if that is later. */
+    /**
+     * Reads changes starting at {@code from}. Returns 0 when done, or the compaction revision to retry from if
+     * {@code from} was compacted.
+     */
     private static long read(ClusterClient client, RequestRange range, long from, long newest, Consumer<Event> events) {
         try (ClientStream<WatchResponse> watch =
                 client.openStream("etcdserverpb.Watch/Watch", WatchResponse.parser())) {
@@ -70,7 +76,10 @@ public final class HistoryReader {
         }
     }
 
-    /** Null when the member has fallen silent: then it is asked whether that was all. */
+    /**
+     * Returns the next watch response, or null after a short timeout. The caller then requests a progress notification
+     * to learn whether it has all events.
+     */
     private static @Nullable WatchResponse pollResponse(ClientStream<WatchResponse> watch) {
         try {
             return watch.next(PATIENCE_NANOS);

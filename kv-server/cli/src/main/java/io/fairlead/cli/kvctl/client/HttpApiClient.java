@@ -37,11 +37,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Calls Fairlead's own HTTP endpoints, which members serve in addition to the etcd API. etcd does not have them.
- *
- * <p><b>Threads:</b> one.
- */
+/** Calls Fairlead's own HTTP endpoints, which etcd does not have. Not thread-safe. */
 public final class HttpApiClient {
     private static final String EVENTS = "text/event-stream";
     private static final long RETRY_PAUSE_MILLIS = 200;
@@ -52,7 +48,7 @@ public final class HttpApiClient {
     private final Map<Endpoint, HttpClient> clients = new HashMap<>();
     private boolean hasUnknownOutcome;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Requests are never compared or hashed.
     private record Request(
             String method, String path, byte[] body, String type, Duration timeout, BodyHandler<String> handler) {}
 
@@ -65,7 +61,7 @@ public final class HttpApiClient {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** A page of the first member that has it; empty if none does, as in a cluster of etcd. */
+    /** Returns the JSON response of the first member that serves the path, or empty if none does, as with etcd. */
     public Optional<JsonNode> get(String path) {
         for (Endpoint endpoint : access.endpoints()) {
             try {
@@ -78,7 +74,7 @@ public final class HttpApiClient {
                     return Optional.of(page);
                 }
             } catch (IOException e) {
-                // The next one may be up.
+                // Try the next endpoint.
             }
         }
         return Optional.empty();
@@ -114,7 +110,7 @@ public final class HttpApiClient {
         return parse(send(request, true, timeout));
     }
 
-    /** Writes the body of a response to an existing file. Without one, returns it as text. */
+    /** Writes a response body to an existing file, or returns it as text if {@code file} is null. */
     public String download(String path, @Nullable Path file) {
         BodyHandler<String> handler = info -> file == null || info.statusCode() != 200
                 ? BodySubscribers.ofString(StandardCharsets.UTF_8)
@@ -126,10 +122,10 @@ public final class HttpApiClient {
     }
 
     /**
-     * Follows a stream of registry events after a revision, at one member after the other.
+     * Streams the registry events after a revision, and fails over between members. Never returns normally.
      *
-     * @param path has a query
-     * @throws CallException if a member rejects the request; it returns in no other way
+     * @param path the request path, which must already have a query string
+     * @throws CallException if a member rejects the request
      */
     public void follow(String path, long revision, Consumer<JsonNode> listener) {
         EventLines events = new EventLines(revision, listener);
@@ -296,7 +292,7 @@ public final class HttpApiClient {
         if (tls instanceof JdkSslContext java) {
             client.sslContext(java.context());
         } else if (tls == null) {
-            client.version(HttpClient.Version.HTTP_1_1); // One request does not pay for an upgrade to HTTP/2.
+            client.version(HttpClient.Version.HTTP_1_1); // An upgrade to HTTP/2 is not worth it for one request.
         }
         return client.build();
     }

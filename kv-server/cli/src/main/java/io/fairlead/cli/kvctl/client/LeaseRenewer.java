@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** Renews a lease through any member that responds. */
 public record LeaseRenewer(ClusterClient client, long lease) {
-    /** Says until when it lasts now; not at all, if it is gone. */
+    /** Renews the lease once. The response has the new TTL, which is not positive if the lease has expired. */
     public LeaseKeepAliveResponse renew() {
         return client.read(
                 "etcdserverpb.Lease/LeaseKeepAlive",
@@ -32,7 +32,9 @@ public record LeaseRenewer(ClusterClient client, long lease) {
         }
     }
 
-    /** Two may be lost before a lease is. */
+    /**
+     * Returns the renewal interval: a third of the TTL, so that the lease survives lost renewals, but at least 300 ms.
+     */
     public static long intervalMillis(long ttlSeconds) {
         return Math.max(300, ttlSeconds * 1000 / 3);
     }

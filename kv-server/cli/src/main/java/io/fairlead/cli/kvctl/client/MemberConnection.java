@@ -53,8 +53,8 @@ final class MemberConnection implements AutoCloseable {
     /**
      * Connects to a member.
      *
-     * @param tls null for a connection that is not encrypted
-     * @throws CallException if there is nobody who speaks HTTP/2
+     * @param tls the TLS context, or null for plaintext
+     * @throws CallException if the endpoint is unreachable or does not support HTTP/2
      */
     static MemberConnection open(EventLoopGroup loop, Endpoint endpoint, @Nullable SslContext tls, Config access) {
         Duration timeout = access.dialTimeout();
@@ -95,7 +95,7 @@ final class MemberConnection implements AutoCloseable {
             throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeFailure(e.getCause()), false);
         } catch (TimeoutException e) {
             throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, "no response", false);
-        } catch (Exception e) { // sync() throws what it was told, declared or not
+        } catch (Exception e) { // Netty's sync() rethrows checked exceptions without declaring them.
             throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeFailure(e), false);
         }
     }
@@ -118,7 +118,7 @@ final class MemberConnection implements AutoCloseable {
         return cause == null ? "cannot connect" : String.valueOf(cause.getMessage());
     }
 
-    /** The member speaks first of all of its settings; who does not is no such member. */
+    /** Waits for the server's initial SETTINGS frame, which confirms that the endpoint supports HTTP/2. */
     private static final class SettingsAwaiter extends ChannelInboundHandlerAdapter {
         private final CompletableFuture<Boolean> heard = new CompletableFuture<>();
 
@@ -144,7 +144,7 @@ final class MemberConnection implements AutoCloseable {
         }
     }
 
-    /** Members open no streams. */
+    /** Closes streams that the server initiates, which a member never does. */
     private static final class InboundStreamRejector extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRegistered(ChannelHandlerContext ctx) {
@@ -162,10 +162,10 @@ final class MemberConnection implements AutoCloseable {
     }
 
     /**
-     * Begins a call.
+     * Starts a gRPC call.
      *
-     * @param method with its service, as in {@code etcdserverpb.KV/Range}
-     * @param metadata headers of the caller
+     * @param method the full method name, such as {@code etcdserverpb.KV/Range}
+     * @param metadata additional request headers
      */
     <A> ClientStream<A> startCall(String method, Parser<A> answers, Map<String, String> metadata) {
         Http2Headers headers = new DefaultHttp2Headers()
@@ -190,7 +190,7 @@ final class MemberConnection implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandException(CommandException.INTERRUPTED, "interrupted");
-        } catch (Exception e) { // sync() throws what it was told, declared or not
+        } catch (Exception e) { // Netty's sync() rethrows checked exceptions without declaring them.
             throw new CallException(endpoint, GrpcStatus.UNAVAILABLE, describeFailure(e), false);
         }
     }

@@ -15,10 +15,12 @@ import java.util.regex.Pattern;
 
 /** Lists the cluster's members, resolves their IDs and endpoints, and queries them individually. */
 public record MembershipClient(ClusterClient client) {
-    /** As members print theirs, which has a leading zero less now and then. */
+    /**
+     * Matches a hexadecimal member ID. IDs are printed without leading zeros, so they can have fewer than 16 digits.
+     */
     private static final Pattern ID = Pattern.compile("[0-9a-f]{13,16}");
 
-    /** All of them, as the one who is asked knows them. */
+    /** Returns the member list from any reachable member. */
     public MemberListResponse list(boolean linearizable) {
         return client.read(
                 "etcdserverpb.Cluster/MemberList",
@@ -26,7 +28,9 @@ public record MembershipClient(ClusterClient client) {
                 MemberListResponse.parser());
     }
 
-    /** The endpoints of the command line, or those that all members say they have. */
+    /**
+     * Returns the client URLs of all members if {@code ofCluster} is true, or else the endpoints from the command line.
+     */
     public List<Endpoint> endpoints(boolean ofCluster) {
         if (!ofCluster) {
             return client.endpoints();
@@ -38,7 +42,7 @@ public record MembershipClient(ClusterClient client) {
         return all;
     }
 
-    /** Asks them all at once, since those that are down take time; the answers are in the order of the endpoints. */
+    /** Queries all endpoints concurrently, so that their timeouts overlap. Returns the results in endpoint order. */
     public static <T> List<T> queryInParallel(List<Endpoint> endpoints, Function<Endpoint, T> question) {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
@@ -55,7 +59,10 @@ public record MembershipClient(ClusterClient client) {
         }
     }
 
-    /** The id of a member that is named by it, in hexadecimal digits, or by its name, which may look like one: {@code db1}. */
+    /**
+     * Resolves a member name or hexadecimal ID to an ID. A short argument such as {@code db1}, which could be either,
+     * is tried as a name first.
+     */
     public long resolveId(String member) {
         if (ID.matcher(member).matches()) {
             return Long.parseUnsignedLong(member, 16);

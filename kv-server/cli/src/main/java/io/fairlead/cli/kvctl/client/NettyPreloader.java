@@ -19,8 +19,11 @@ public final class NettyPreloader {
         new NioSocketChannel().unsafe().closeForcibly();
     }
 
-    /** To be called before Netty is used: two threads that initialise its classes can wait for each other. */
+    /**
+     * Waits for preloading to finish. Must be called before Netty is used, because concurrent class initialization can
+     * deadlock.
+     */
     static void await() {
-        loaded.handle((any, failure) -> true).join(); // What has failed fails again, and is told then.
+        loaded.handle((any, failure) -> true).join(); // A preloading failure recurs and is reported on first use.
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Threads:</b> the connection's event loop.
  */
 final class PingHandler extends ChannelInboundHandlerAdapter {
-    /** Members hang up on those who ping more often. */
+    /** The minimum ping interval. Servers disconnect clients that ping more often. */
     private static final long SHORTEST_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final long periodNanos;
@@ -22,10 +22,10 @@ final class PingHandler extends ChannelInboundHandlerAdapter {
     private long heardNanos = System.nanoTime();
 
     /**
-     * Creates one.
+     * Creates the handler.
      *
-     * @param period between two pings
-     * @param patience how long an answer may take
+     * @param period the interval between pings
+     * @param patience the timeout for the response to a ping
      */
     PingHandler(Duration period, Duration patience) {
         this.periodNanos = Math.max(SHORTEST_PERIOD_NANOS, period.toNanos());

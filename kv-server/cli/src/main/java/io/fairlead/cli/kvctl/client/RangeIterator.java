@@ -39,12 +39,12 @@ public final class RangeIterator implements Iterator<KeyValue> {
         count = fetchPage();
     }
 
-    /** Which revision all keys are of. */
+    /** Returns the revision at which all pages are read. */
     public long revision() {
         return revision;
     }
 
-    /** How many keys there are in all. */
+    /** Returns the total number of keys in the range. */
     public long count() {
         return count;
     }

@@ -15,7 +15,7 @@ public record RequestRange(ByteString key, ByteString end) {
     /** The lowest key. As a range end, it means after the last key. */
     public static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
 
-    /** What arguments and options mean together. */
+    /** Builds the range from a command's key arguments and its {@code --prefix} and {@code --from-key} options. */
     public static RequestRange of(String key, @Nullable String end, boolean prefix, boolean fromKey) {
         if (prefix && fromKey) {
             throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
@@ -37,7 +37,7 @@ public record RequestRange(ByteString key, ByteString end) {
         return new CommandException(CommandException.BAD_ARGUMENTS, message);
     }
 
-    /** All keys that begin so. */
+    /** Returns the range of all keys with the given prefix. */
     public static RequestRange ofPrefix(ByteString prefix) {
         for (int last = prefix.size() - 1; last >= 0; last--) {
             if (prefix.byteAt(last) != -1) {
@@ -48,7 +48,7 @@ public record RequestRange(ByteString key, ByteString end) {
         return new RequestRange(prefix.isEmpty() ? OPEN : prefix, OPEN);
     }
 
-    /** Whether this has no last key. */
+    /** Returns whether the range has no upper bound. */
     public boolean isOpenEnded() {
         return end.equals(OPEN);
     }

@@ -18,13 +18,13 @@ import javax.naming.directory.InitialDirContext;
  * @param allowsPlaintext whether to include members that are reachable only without TLS
  */
 public record SrvDiscovery(String domain, String name, boolean allowsPlaintext) {
-    /** Whom the machine asks for names. */
+    /** The JNDI URL that selects the system's DNS resolver. */
     public static final String SYSTEM = "dns:";
 
     /**
-     * The URLs of all members; those that are encrypted come first.
+     * Looks up the URLs of all members, with TLS endpoints first.
      *
-     * @param resolver who is asked: {@code dns://HOST:PORT}, or {@link #SYSTEM}
+     * @param resolver the DNS server: {@code dns://HOST:PORT}, or {@link #SYSTEM}
      */
     public List<String> endpoints(String resolver) {
         String suffix = name.isEmpty() ? "" : "-" + name;
@@ -43,7 +43,7 @@ public record SrvDiscovery(String domain, String name, boolean allowsPlaintext) 
     }
 
     @SuppressWarnings({"BanJNDI", "JdkObsolete"
-    }) // DNS answers with text here, never with an object; JNDI has the table.
+    }) // This DNS lookup returns only text, never objects. JNDI requires a Hashtable.
     private List<String> lookUp(String resolver, String service, String scheme) {
         Hashtable<String, String> settings = new Hashtable<>();
         settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
@@ -55,12 +55,13 @@ public record SrvDiscovery(String domain, String name, boolean allowsPlaintext) 
                     .get("SRV");
             NamingEnumeration<?> all = records == null ? null : records.getAll();
             while (all != null && all.hasMore()) {
-                String[] record = String.valueOf(all.next()).split(" ", -1); // priority, weight, port, host
+                // An SRV record has priority, weight, port and host.
+                String[] record = String.valueOf(all.next()).split(" ", -1);
                 urls.add(scheme + "://" + record[3].replaceFirst("\\.$", "") + ":" + record[2]);
             }
             dns.close();
         } catch (NamingException e) {
-            return List.of(); // There is no such record; the other one may be there.
+            return List.of(); // This SRV name has no records, but the other scheme's name may.
         }
         return urls;
     }

@@ -15,7 +15,7 @@ public final class StatusQueries {
 
     private StatusQueries() {}
 
-    /** Asks all members that anybody knows of, at once. */
+    /** Queries the status of all listed members concurrently. */
     public static List<MemberStatus> queryAll(ClusterClient client) {
         List<Member> known;
         try {
@@ -24,7 +24,7 @@ public final class StatusQueries {
             if (!e.isUnavailableOrTimedOut()) {
                 throw e;
             }
-            known = List.of(); // Nobody of the endpoints answers: then they are all that is known.
+            known = List.of(); // No endpoint responds, so report on the configured endpoints instead.
         }
         List<MemberStatus> places = new ArrayList<>();
         for (Member member : known) {
@@ -73,7 +73,10 @@ public final class StatusQueries {
                 .toList();
     }
 
-    /** The second answer counts: the first one also takes a connection, and on both sides code that has never run. */
+    /**
+     * Queries a member's status twice and times only the second request, because the first includes connecting and
+     * class loading.
+     */
     private static MemberStatus query(ClusterClient client, Endpoint endpoint) {
         String place = endpoint.toString();
         try {
@@ -83,7 +86,7 @@ public final class StatusQueries {
             return new MemberStatus(place, place, false, said, "", (System.nanoTime() - began) / NANOS_PER_MILLI);
         } catch (CallException e) {
             if (!e.isUnavailableOrTimedOut()) {
-                throw e; // It wants to know who asks: that says nothing of how it is.
+                throw e; // A rejection, such as an authentication error, does not mean that the member is down.
             }
             return new MemberStatus(place, place, false, StatusResponse.getDefaultInstance(), e.reason(), 0);
         }

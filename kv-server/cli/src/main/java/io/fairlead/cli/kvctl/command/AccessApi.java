@@ -26,7 +26,7 @@ final class AccessApi {
         this(context, "/auth/v1");
     }
 
-    /** For the routes below another path. */
+    /** Creates a client for the routes below the given root path. */
     AccessApi(CommandContext context, String root) {
         this.root = root;
         // Checked before the request, because a new token cannot be printed a second time.
@@ -63,7 +63,7 @@ final class AccessApi {
                 return Json.MAPPER.missingNode();
             }
             if (!e.canFailOver(true)) {
-                throw e; // A repetition of an applied change would have succeeded.
+                throw e; // The change was not applied, because retrying an applied change would have succeeded.
             }
             throw new CommandException(
                     e.exitCode(), e.getMessage() + "\n  the change may have been applied: " + remedy);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code kvctl alarm}. */
+/** Implements the {@code kvctl alarm} command. */
 @Command(
         name = "alarm",
         description =
@@ -51,7 +51,7 @@ public final class AlarmCommands {
         return session.client().write("etcdserverpb.Maintenance/Alarm", request, AlarmResponse.parser());
     }
 
-    /** Who has which. */
+    /** The output of the alarm commands: each alarm with its member ID. */
     private record AlarmsResult(AlarmResponse response) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl anonymous}. */
+/** Implements the {@code kvctl anonymous} command. */
 @Command(name = "anonymous", description = "Manages the roles of callers that send no credentials, by protocol.")
 public final class AnonymousCommands {
     private static final String PROTOCOLS =
@@ -31,7 +31,7 @@ public final class AnonymousCommands {
                     List<String> protocols,
             @Option(names = "--role", paramLabel = "ROLE", required = true, description = "The role. Not root.")
                     String role) {
-        // All are validated first, so that a misspelled one changes nothing.
+        // Validate all protocol names first, so that a misspelled name changes nothing.
         List<String> labels = protocols.stream().map(AnonymousCommands::label).toList();
         AccessApi api = new AccessApi(context);
         ObjectNode request = Json.MAPPER.createObjectNode().put("role", role);

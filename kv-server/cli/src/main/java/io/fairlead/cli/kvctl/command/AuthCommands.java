@@ -14,7 +14,7 @@ import io.fairlead.kv.proto.AuthUserGrantRoleRequest;
 import io.fairlead.kv.proto.AuthUserGrantRoleResponse;
 import picocli.CommandLine.Command;
 
-/** {@code kvctl auth}. */
+/** Implements the {@code kvctl auth} command. */
 @Command(name = "auth", description = "Enables, disables or shows the status of authentication.")
 public final class AuthCommands {
     private static final String ROOT = "root";
@@ -50,7 +50,10 @@ public final class AuthCommands {
                         AuthEnableResponse.parser());
     }
 
-    /** Nobody means a root who may not do everything. */
+    /**
+     * Grants the root role to the root user, creating the role if necessary. Authentication cannot be enabled without
+     * it.
+     */
     private void grantRootRole() {
         try {
             AuthRoleAddResponse unused = session.client()

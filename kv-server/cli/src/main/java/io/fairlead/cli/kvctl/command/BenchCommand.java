@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl bench}. */
+/** Implements the {@code kvctl bench} command. */
 @Command(
         name = "bench",
         description = "Measures the throughput and latency of the cluster. Also prints the network round-trip time"
@@ -47,13 +47,13 @@ public final class BenchCommand implements Runnable {
 
     private final CommandContext session;
 
-    /** What clients do. */
+    /** The request mixes that the benchmark can run. */
     enum Load {
-        /** They write. */
+        /** Only writes. */
         put,
-        /** They read what is true now. */
+        /** Only linearizable reads. */
         get,
-        /** Each tenth call is a write. */
+        /** One write for every nine reads. */
         mixed
     }
 
@@ -126,7 +126,7 @@ public final class BenchCommand implements Runnable {
         report(nanos, seconds, roundTrip);
     }
 
-    /** Keys that are called at random. */
+    /** Sends the benchmark's requests, cycling through a fixed set of keys under a prefix. */
     private record Workload(ClusterClient client, ByteString prefix, ByteString value) {
         void put(int number) {
             PutRequest request =
@@ -144,7 +144,7 @@ public final class BenchCommand implements Runnable {
         }
     }
 
-    /** Calls as often as there is room for how long each took. */
+    /** Sends one request per element of {@code nanos}, and stores its latency there. */
     private void run(Workload calls, long[] nanos, boolean isShown) {
         AtomicInteger next = new AtomicInteger();
         ExecutorService threads = Executors.newFixedThreadPool(clients);
@@ -227,7 +227,7 @@ public final class BenchCommand implements Runnable {
         return sorted[(int) Math.min(sorted.length - 1, Math.floor(sorted.length * part))] / NANOS_PER_MILLI;
     }
 
-    /** What members say of their disks while this ran; 0 if they do not. */
+    /** Returns the median of the members' most recent disk sync times, or 0 if they report none. */
     private double medianSyncMillis() {
         JsonNode members = new HttpApiClient(session.client().config())
                 .get("/cluster/v1/hour")

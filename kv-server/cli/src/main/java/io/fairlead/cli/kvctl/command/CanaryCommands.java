@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code kvctl config canary}. */
+/** Implements the {@code kvctl config canary} command. */
 @Command(name = "canary", description = "Starts, shows, promotes and withdraws canary (gray) releases.")
 public final class CanaryCommands {
     private final CommandContext context;

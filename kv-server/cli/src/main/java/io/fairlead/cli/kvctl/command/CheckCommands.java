@@ -20,10 +20,10 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kvctl check}. */
+/** Implements the {@code kvctl check} command. */
 @Command(name = "check", description = "Checks the performance and memory usage of the cluster under load.")
 public final class CheckCommands {
-    /** A check may have written millions of versions. */
+    /** The extra timeout for the final compaction, because a check may have written millions of versions. */
     private static final Duration LONGEST_COMPACTION = Duration.ofMinutes(10);
 
     private static final double ENOUGH = 0.9;
@@ -33,7 +33,7 @@ public final class CheckCommands {
 
     private final CommandContext session;
 
-    /** How much is asked of a cluster, by its name in {@code --load}. */
+    /** The client count, write rate and key count of a {@code --load} size. */
     private record Load(int clients, int perSecond, int keys) {
         static Load named(String name) {
             return switch (name) {

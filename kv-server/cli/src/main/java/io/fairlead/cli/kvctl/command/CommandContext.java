@@ -30,13 +30,15 @@ public final class CommandContext implements AutoCloseable {
         return options;
     }
 
-    /** A setting by its name in {@code KVCTL_...}, or in {@code ETCDCTL_...} as other tools have it. */
+    /**
+     * Returns the environment variable with the prefix {@code KVCTL_}, or else the one with {@code ETCDCTL_}, or null.
+     */
     public @Nullable String environment(String name) {
         String own = environment.get("KVCTL_" + name);
         return own == null ? environment.get("ETCDCTL_" + name) : own;
     }
 
-    /** The shell command that edits a file. */
+    /** Returns the user's editor command: {@code VISUAL}, {@code EDITOR} or vi. */
     String editor() {
         return Stream.of("VISUAL", "EDITOR")
                 .map(name -> environment.getOrDefault(name, ""))
@@ -45,7 +47,7 @@ public final class CommandContext implements AutoCloseable {
                 .orElse("vi");
     }
 
-    /** Who asks the members; connects when it is first asked. */
+    /** Returns the cluster client, creating it on first use. */
     synchronized ClusterClient client() {
         if (client == null) {
             client = new ClusterClient(options.clientConfig(terminal));
@@ -53,7 +55,7 @@ public final class CommandContext implements AutoCloseable {
         return client;
     }
 
-    /** The next line of standard input, which must have one. */
+    /** Reads the next line of standard input, and fails at the end of input. */
     String requireLine() {
         String line = terminal.readLine();
         if (line == null) {
@@ -62,7 +64,7 @@ public final class CommandContext implements AutoCloseable {
         return line;
     }
 
-    /** Prints what was found out, in the form that was asked for. Watches do so from threads of their own. */
+    /** Prints a result in the selected output format. Synchronized because watches print from their own threads. */
     synchronized void print(CommandResult answer) {
         switch (options.form) {
             case "simple" -> answer.printSimple(terminal);

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl compaction}. */
+/** Implements the {@code kvctl compaction} command. */
 @Command(
         name = "compaction",
         description = "Discards the key history before a revision. Current values are not affected.",

@@ -52,7 +52,7 @@ final class ConfigApi {
         return value == null ? "" : "&" + name + "=" + HttpApiClient.encode(value);
     }
 
-    /** Other users choose names and texts, which must not control the terminal. */
+    /** Replaces control characters, so that names and content written by other users cannot manipulate the terminal. */
     static String printable(String text) {
         return text.replaceAll("[\\p{Cc}&&[^\\t]]", "?");
     }
@@ -84,13 +84,13 @@ final class ConfigApi {
     }
 
     /**
-     * Previews a change, asks for confirmation, and applies it if the preview still holds. The formats for scripts
+     * Previews a change, asks for confirmation, and applies it if the preview is still valid. Machine-readable formats
      * print only the last response.
      *
-     * @param path has a query
+     * @param path the request path, which must already have a query string
      * @param print prints a response
-     * @param question returns the prompt for a preview; empty if there is nothing to do
-     * @return the response to the change; empty if none was made
+     * @param question returns the prompt for a preview, or an empty string if there is nothing to do
+     * @return the response to the change, or empty if none was made
      */
     Optional<JsonNode> previewAndApply(
             String method,
@@ -123,7 +123,7 @@ final class ConfigApi {
         }
     }
 
-    /** Sends a change once, because a repetition would fail its condition. */
+    /** Sends a conditional change without retrying, because a retry of an applied change would fail its condition. */
     JsonNode apply(String method, String request, byte[] body) {
         try {
             return http.sendLong(method, request, body, false);

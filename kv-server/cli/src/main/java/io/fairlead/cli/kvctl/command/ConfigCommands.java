@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl config}. */
+/** Implements the {@code kvctl config} command. */
 @Command(
         name = "config",
         description = "Reads, publishes, rolls back, exports, imports and searches configuration documents.")
@@ -34,7 +34,7 @@ public final class ConfigCommands {
 
     private final CommandContext context;
 
-    /** The documents that a command works on. */
+    /** The options that select the documents of a namespace or group. */
     static final class Scope extends NamespaceOptions {
         @Option(names = "--group", paramLabel = "NAME", description = "Only the documents of this group.")
         @Nullable String group;
@@ -45,7 +45,7 @@ public final class ConfigCommands {
         }
     }
 
-    /** The other side of a clone or comparison. */
+    /** The options that select the target of a clone or comparison. */
     static final class Target {
         @Option(names = "--to-namespace", paramLabel = "NAME", description = "The target namespace. Default: the same.")
         @Nullable String namespace;

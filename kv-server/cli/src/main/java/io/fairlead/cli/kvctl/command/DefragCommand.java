@@ -10,7 +10,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kvctl defrag}. */
+/** Implements the {@code kvctl defrag} command. */
 @Command(
         name = "defrag",
         description = "Frees the disk space of deleted and compacted keys, one member at a time.",

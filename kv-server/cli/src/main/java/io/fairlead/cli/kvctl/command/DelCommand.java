@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl del}. */
+/** Implements the {@code kvctl del} command. */
 @Command(
         name = "del",
         description = "Deletes a key or a range of keys, and prints the number of deleted keys.",
@@ -58,7 +58,10 @@ public final class DelCommand implements Runnable {
                 session.client().write("etcdserverpb.KV/DeleteRange", request, DeleteRangeResponse.parser())));
     }
 
-    /** Many mean two keys when they write a range. Scripts have no second thoughts. */
+    /**
+     * Gives an interactive user two seconds to cancel, because {@code del a b} is easily mistaken for deleting two keys
+     * instead of a range.
+     */
     private void warnBeforeRangeDelete() {
         session.terminal()
                 .warn("All keys from '" + key + "' to '" + end
@@ -66,7 +69,7 @@ public final class DelCommand implements Runnable {
         Sleeps.sleepMillis(2000);
     }
 
-    /** What is to be done. */
+    /** Builds the delete request from the command's arguments. */
     DeleteRangeRequest buildRequest() {
         RequestRange range = RequestRange.of(key, end, prefix, fromKey);
         return DeleteRangeRequest.newBuilder()
@@ -76,7 +79,7 @@ public final class DelCommand implements Runnable {
                 .build();
     }
 
-    /** Keys have been deleted. */
+    /** The output of a delete: the number of deleted keys, and optionally their previous values. */
     final class DeleteResult implements CommandResult {
         private final DeleteRangeResponse response;
 

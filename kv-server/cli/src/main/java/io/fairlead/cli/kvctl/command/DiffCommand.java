@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl diff}. */
+/** Implements the {@code kvctl diff} command. */
 @Command(
         name = "diff",
         description = "Shows the keys that differ between two revisions or points in time.",
@@ -53,7 +53,7 @@ public final class DiffCommand implements Runnable {
         session.print(new DiffResult(KeyDifference.between(session.client(), range, older, newer)));
     }
 
-    /** What differs. */
+    /** The output of {@code kvctl diff}: the keys that differ. */
     static final class DiffResult implements CommandResult {
         private final List<KeyDifference> differences;
 

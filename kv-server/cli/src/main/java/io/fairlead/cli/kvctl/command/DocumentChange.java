@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 
 /**
- * The changes of one document that show a diff and ask first. Each names the version that was shown, so it fails if
- * somebody else has published meanwhile.
+ * Implements the commands that change one document after showing a diff and a confirmation prompt. Each request is
+ * conditional on the version that was shown, so it fails after a concurrent publication.
  */
 final class DocumentChange {
     @Mixin
@@ -139,12 +139,16 @@ final class DocumentChange {
         }
     }
 
-    /** If the publication fails or is declined, the edited file is kept. */
+    /**
+     * Opens the document in an editor and publishes the result. The edited file is kept if publishing fails or is
+     * declined.
+     */
     void edit(CommandContext context, boolean validates) {
         ConfigApi api = new ConfigApi(context);
         JsonNode now = readIfPublished(api);
         try {
-            // Only its owner can read it. The editor chooses its syntax by the end of the name.
+            // The temporary file is readable only by its owner. It keeps the document's extension for syntax
+            // highlighting.
             String name = document.name.replaceAll("[^\\w.-]", "_");
             Path file = Files.createTempFile("kvctl-", "-" + name.substring(Math.max(0, name.length() - 64)));
             Files.writeString(file, now.path("content").asText());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that name one document, and the commands that need no others. */
+/** The arguments that identify one document, and the read-only operations on that document. */
 final class DocumentRef {
     @Parameters(index = "0", paramLabel = "DOCUMENT", description = "The name of the document.")
     String name = "";
@@ -33,7 +33,7 @@ final class DocumentRef {
         return place.describe(name);
     }
 
-    /** The published version and the canary release, with their content. */
+    /** Fetches the document's published version and its canary release, including their content. */
     JsonNode read(ConfigApi api) {
         return api.get(path("") + "&format=json");
     }
@@ -128,7 +128,7 @@ final class DocumentRef {
         api.printDiff(diff);
     }
 
-    /** The unified diff from a version to a text; empty if no line differs. */
+    /** Returns the unified diff from a document version to a text, or an empty string if no line differs. */
     String diff(JsonNode version, String textName, String text) {
         List<String> before = version.path("content").asText().lines().toList();
         return String.join(

@@ -7,7 +7,7 @@ import io.fairlead.kv.proto.DowngradeResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl downgrade}. */
+/** Implements the {@code kvctl downgrade} command. */
 @Command(
         name = "downgrade",
         description =

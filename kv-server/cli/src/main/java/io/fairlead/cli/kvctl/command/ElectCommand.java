@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl elect}. */
+/** Implements the {@code kvctl elect} command. */
 @Command(
         name = "elect",
         description = "Takes part in a leader election among clients, or observes one. Waits until this process is"

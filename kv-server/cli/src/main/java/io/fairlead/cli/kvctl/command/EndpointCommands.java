@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** {@code kvctl endpoint}. */
+/** Implements the {@code kvctl endpoint} command. */
 @Command(
         name = "endpoint",
         description = "Shows the health, status or data hash of members. Queries the members in --endpoints, or all"
@@ -48,7 +48,7 @@ public final class EndpointCommands {
         this.session = session;
     }
 
-    /** What a member said, or why it did not. */
+    /** One endpoint's response, or the reason why its request failed. */
     private record EndpointResponse<T>(
             Endpoint endpoint, @Nullable T answer, String failure) {}
 
@@ -62,7 +62,7 @@ public final class EndpointCommands {
         });
     }
 
-    /** Those who answered; the others are named on the side. */
+    /** Returns the successful responses, and reports the failed endpoints on standard error. */
     private <T> List<EndpointResponse<T>> keepSuccessful(List<EndpointResponse<T>> all, String what) {
         for (EndpointResponse<T> said : all) {
             if (said.answer == null) {
@@ -110,7 +110,10 @@ public final class EndpointCommands {
         }
     }
 
-    /** A read that all have to agree to; who may not read this key has got there, too. */
+    /**
+     * Checks an endpoint with a linearizable read and an alarm query. A permission error counts as healthy, as in
+     * etcdctl.
+     */
     private Health health(Endpoint endpoint) {
         long start = System.nanoTime();
         String error = "";
@@ -204,7 +207,7 @@ public final class EndpointCommands {
     }
 
     private record StatusResult(List<EndpointResponse<StatusResponse>> answers) implements CommandResult {
-        /** A screen has no room for all of it. */
+        /** Prints fewer columns on a terminal, where the full table would be too wide. */
         @Override
         public void printSimple(Terminal terminal) {
             if (terminal.isStdoutTty()) {

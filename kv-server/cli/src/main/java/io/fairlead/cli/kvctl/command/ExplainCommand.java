@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** {@code kvctl explain}. */
+/** Implements the {@code kvctl explain} command. */
 @Command(
         name = "explain",
         description = "Diagnoses problems in the cluster and suggests remedies. Reports, for example, why there is no"
@@ -44,7 +44,10 @@ public final class ExplainCommand implements Callable<Integer> {
         return findings.isEmpty() ? 0 : CommandException.FAILED;
     }
 
-    /** If the user may not read one endpoint, the rest is still reported. */
+    /**
+     * Fetches a diagnostic endpoint. Returns a missing node if access is denied, so that the other findings are still
+     * reported.
+     */
     private static JsonNode getOrMissing(HttpApiClient pages, String path) {
         try {
             return pages.get(path).orElse(MissingNode.getInstance());
@@ -53,7 +56,7 @@ public final class ExplainCommand implements Callable<Integer> {
         }
     }
 
-    /** What there is to say. */
+    /** The output of {@code kvctl explain}: the problems found, and their remedies. */
     private record FindingsResult(List<MemberStatus> members, List<ClusterDiagnostics.Finding> findings)
             implements CommandResult {
         @Override

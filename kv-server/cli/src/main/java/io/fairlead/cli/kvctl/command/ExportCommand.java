@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl export}. */
+/** Implements the {@code kvctl export} command. */
 @Command(
         name = "export",
         description = "Exports all keys with a prefix to a file or directory. All keys are read at the same revision.",

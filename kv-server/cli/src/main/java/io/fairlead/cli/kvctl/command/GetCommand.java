@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl get}. */
+/** Implements the {@code kvctl get} command. */
 @Command(
         name = "get",
         description = "Prints a key or a range of keys with their values.",
@@ -124,7 +124,7 @@ public final class GetCommand implements Runnable {
         session.print(new RangeResult(session.client().read("etcdserverpb.KV/Range", request, RangeResponse.parser())));
     }
 
-    /** What is asked for. */
+    /** Builds the range request from the command's arguments. */
     RangeRequest buildRequest() {
         RequestRange range = RequestRange.of(key, end, prefix, fromKey);
         if (keysOnly && countOnly) {
@@ -155,7 +155,10 @@ public final class GetCommand implements Runnable {
         };
     }
 
-    /** Members sort by key themselves when they are to ascend. */
+    /**
+     * Returns the sort order for the request. Ascending key order is the server's default, so it needs no explicit
+     * sort.
+     */
     private SortOrder sortOrder() {
         return switch (order.toUpperCase(Locale.ROOT)) {
             case "" -> sortBy.isEmpty() ? SortOrder.NONE : SortOrder.ASCEND;
@@ -184,7 +187,7 @@ public final class GetCommand implements Runnable {
         return new CommandException(CommandException.BAD_OPTION, message);
     }
 
-    /** What there is in a range. */
+    /** The output of {@code kvctl get}: the keys and values in a range. */
     final class RangeResult implements CommandResult {
         private final RangeResponse response;
 

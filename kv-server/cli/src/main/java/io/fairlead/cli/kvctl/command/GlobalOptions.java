@@ -185,12 +185,12 @@ public final class GlobalOptions {
             description = "Show help and examples for the command.")
     boolean help;
 
-    /** Whether an option is one of these. */
+    /** Returns whether an option is a global option. */
     public static boolean isGlobal(OptionSpec option) {
         return option.userObject() instanceof Field field && field.getDeclaringClass() == GlobalOptions.class;
     }
 
-    /** How to come to the members. */
+    /** Builds the client's connection settings from the options. May prompt for a password. */
     ClusterClient.Config clientConfig(Terminal terminal) {
         String apiToken = apiToken();
         return new ClusterClient.Config(

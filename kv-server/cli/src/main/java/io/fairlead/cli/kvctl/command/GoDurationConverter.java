@@ -17,7 +17,7 @@ final class GoDurationConverter implements ITypeConverter<Duration> {
         return Duration.ofNanos(duration.getSeconds() * 1_000_000_000L + duration.getNano());
     }
 
-    /** Writes one as Go does. */
+    /** Formats a duration like Go's {@code Duration.String}. */
     static String format(Duration duration) {
         long nanos = duration.toNanos();
         if (nanos >= 60_000_000_000L) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl hashkv}. */
+/** Implements the {@code kvctl hashkv} command. */
 @Command(
         name = "hashkv",
         description = "Prints the hash of the key history in a snapshot or an etcd data directory. The hash is the"

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl history}. */
+/** Implements the {@code kvctl history} command. */
 @Command(
         name = "history",
         description = "Shows the changes of a key, newest first. Changes before the last compaction are not available.",
@@ -60,7 +60,7 @@ public final class HistoryCommand implements Runnable {
         session.print(new HistoryResult(new ArrayList<>(events)));
     }
 
-    /** What has happened. */
+    /** The output of {@code kvctl history}: the change events, newest first. */
     final class HistoryResult implements CommandResult {
         private final List<Event> events;
 

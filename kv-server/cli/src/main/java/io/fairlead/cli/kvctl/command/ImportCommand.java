@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl import}. */
+/** Implements the {@code kvctl import} command. */
 @Command(
         name = "import",
         description = "Imports keys from a file or directory under a prefix. Keys that already have the same value"
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "Keys that are not in the file are neither changed nor deleted."
         })
 public final class ImportCommand implements Runnable {
-    /** What an etcd takes in one transaction. */
+    /** The maximum number of keys per transaction, chosen to stay within etcd's default limit. */
     private static final int MOST_KEYS = 100;
 
     private static final int MOST_BYTES = 512 << 10;
@@ -70,7 +70,7 @@ public final class ImportCommand implements Runnable {
     @Option(names = "--no-validate", description = "Do not warn of duplicate keys in YAML.")
     boolean skipsValidation;
 
-    /** A transaction takes each key once, so the last value of a key counts. */
+    /** The puts of the next transaction, by key. A transaction may write a key only once, so the last value wins. */
     private final Map<ByteString, PutRequest> batch = new LinkedHashMap<>();
 
     private long batchBytes;
@@ -138,7 +138,7 @@ public final class ImportCommand implements Runnable {
         batchBytes = 0;
     }
 
-    /** Puts those that are not there yet, and says how many. */
+    /** Writes the keys that are missing or have a different value, and returns their number. */
     private int putChanged(Map<ByteString, PutRequest> all) {
         List<PutRequest> puts = findChanged(all);
         if (!puts.isEmpty() && !onlyCounts) {
@@ -149,7 +149,7 @@ public final class ImportCommand implements Runnable {
         return puts.size();
     }
 
-    /** Those whose key has another value, or none. */
+    /** Returns the puts whose key is missing or currently has a different value. */
     private List<PutRequest> findChanged(Map<ByteString, PutRequest> all) {
         if (all.isEmpty()) {
             return List.of();

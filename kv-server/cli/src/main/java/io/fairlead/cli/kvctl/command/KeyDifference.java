@@ -26,7 +26,10 @@ record KeyDifference(
         ByteString key, @Nullable KeyValue before, @Nullable KeyValue after) {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** All keys of a range that differ, in their order. Values are fetched for those alone; equal ones are no difference. */
+    /**
+     * Returns the keys of a range that differ between two revisions, in key order. Values are fetched only for modified
+     * keys, and a key rewritten with the same value is omitted.
+     */
     static List<KeyDifference> between(ClusterClient client, RequestRange range, long from, long to) {
         RangeIterator older = new RangeIterator(client, range, from, true);
         RangeIterator newer = new RangeIterator(client, range, to, true);
@@ -50,7 +53,7 @@ record KeyDifference(
         return found;
     }
 
-    /** Which one comes first, as comparators say it; there is always one. */
+    /** Compares two keys, with null (an exhausted iterator) sorting last. At least one must be non-null. */
     private static int compareKeys(@Nullable KeyValue before, @Nullable KeyValue after) {
         if (before == null) {
             return 1;
@@ -70,7 +73,7 @@ record KeyDifference(
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** Lines as a diff has them: what was there behind a minus, what is there behind a plus. */
+    /** Prints the difference in diff style: the old value after a minus sign, and the new value after a plus sign. */
     void print(Terminal terminal) {
         terminal.out().println(terminal.in(Terminal.Color.BOLD, "@@ " + Escapes.singleLine(key)));
         if (before != null) {

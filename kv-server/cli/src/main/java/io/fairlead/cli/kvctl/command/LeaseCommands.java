@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl lease}. */
+/** Implements the {@code kvctl lease} command. */
 @Command(name = "lease", description = "Manages leases (timers that delete their attached keys when they expire).")
 public final class LeaseCommands {
     private final CommandContext session;
@@ -228,7 +228,7 @@ public final class LeaseCommands {
         }
     }
 
-    /** A lease lasts longer. */
+    /** The output of one lease renewal. */
     private record KeepAliveResult(LeaseKeepAliveResponse response) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {

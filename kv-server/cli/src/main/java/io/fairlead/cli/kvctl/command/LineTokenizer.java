@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Splits an input line into words and quoted strings with Go's escape sequences. */
 public final class LineTokenizer {
-    /** A text in double quotes. */
+    /** A regular expression for a double-quoted string with backslash escapes. */
     static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*\"";
 
     private static final Pattern WORD = Pattern.compile(QUOTED + "|'[^']*'|[^'\"\\s]\\S*[^'\"\\s]?");
 
     private LineTokenizer() {}
 
-    /** The words of a line, as a command gets them. */
+    /** Splits a line into command arguments, and removes their quotes. */
     public static List<String> tokenize(String line) {
         List<String> words = new ArrayList<>();
         Matcher word = WORD.matcher(line);
@@ -37,7 +37,7 @@ public final class LineTokenizer {
         return words;
     }
 
-    /** What stands in double quotes. */
+    /** Returns the contents of a double-quoted string, with its escape sequences decoded. */
     public static ByteString unquote(String quoted) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (int at = 1; at < quoted.length() - 1; at++) {
@@ -61,7 +61,10 @@ public final class LineTokenizer {
         return ByteString.copyFrom(bytes.toByteArray());
     }
 
-    /** Reads {@code x61}, {@code 141}, {@code u0061} or {@code U00000061} and answers where it ends. */
+    /**
+     * Decodes an escape such as {@code x61}, {@code 141}, {@code u0061} or {@code U00000061}, and returns the index of
+     * its last character.
+     */
     private static int readNumericEscape(String quoted, int at, ByteArrayOutputStream bytes) {
         char kind = quoted.charAt(at);
         boolean isOctal = kind >= '0' && kind <= '7';

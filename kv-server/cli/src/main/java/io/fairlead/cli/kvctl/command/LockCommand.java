@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl lock}. */
+/** Implements the {@code kvctl lock} command. */
 @Command(
         name = "lock",
         customSynopsis = "kvctl lock [OPTIONS] NAME [-- COMMAND...]",
@@ -47,9 +47,9 @@ public final class LockCommand implements Callable<Integer> {
     private long ttl;
 
     /**
-     * Creates one.
+     * Creates the command.
      *
-     * @param behind what stands behind {@code --}
+     * @param behind the arguments after {@code --}
      */
     public LockCommand(CommandContext session, List<String> behind) {
         this.session = session;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl make-mirror}. */
+/** Implements the {@code kvctl make-mirror} command. */
 @Command(
         name = "make-mirror",
         description = "Mirrors keys to another cluster. Copies the existing keys and then every change, until the"
@@ -131,7 +131,7 @@ public final class MakeMirrorCommand implements Runnable {
                 "mirroring stopped: the source cluster ended the watch; run the command again");
     }
 
-    /** The same options as for this cluster, but for what is that one's own. */
+    /** Returns the connection options for the destination cluster. Only the timeouts are shared with the source. */
     private GlobalOptions destinationOptions() {
         GlobalOptions own = session.options();
         GlobalOptions other = new GlobalOptions();
@@ -147,7 +147,7 @@ public final class MakeMirrorCommand implements Runnable {
         return other;
     }
 
-    /** Copies what there is, as it was at one revision, and answers that. */
+    /** Copies the existing keys as of one revision, and returns that revision. */
     private long copyAll(ClusterClient other) {
         RequestRange range = RequestRange.ofPrefix(LosslessUtf8.encode(prefix));
         long asOf = 0;
@@ -212,7 +212,10 @@ public final class MakeMirrorCommand implements Runnable {
         }
     }
 
-    /** What happened at once happens at once there, too. */
+    /**
+     * Applies watch events to the destination, with one transaction per source revision, split at
+     * {@code --max-txn-ops}.
+     */
     private void copy(ClusterClient other, List<Event> events) {
         List<RequestOp> together = new ArrayList<>();
         long last = 0;

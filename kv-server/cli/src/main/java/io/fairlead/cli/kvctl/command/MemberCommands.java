@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl member}. */
+/** Implements the {@code kvctl member} command. */
 @Command(name = "member", description = "Lists, adds, removes, replaces, updates and promotes cluster members.")
 public final class MemberCommands {
     private static final String MEMBER = "The ID or name of the member.";
@@ -60,7 +60,7 @@ public final class MemberCommands {
         session.print(new MemberListResult(members().list(consistency.equals("l")), session.options().hex));
     }
 
-    /** Members, as one of them knows them. */
+    /** The output of {@code kvctl member list}. */
     private record MemberListResult(MemberListResponse response, boolean hex) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {
@@ -95,7 +95,7 @@ public final class MemberCommands {
             }
         }
 
-        /** With hexadecimal ids there is less in it; scripts may count on that. */
+        /** Returns the member list as JSON. With {@code --hex}, some fields are omitted, which scripts may rely on. */
         @Override
         public Object toJson() {
             if (!hex) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl member replace}. */
+/** Implements the {@code kvctl member replace} command. */
 @Command(
         name = "replace",
         description = "Removes a member, adds a new one, and prints the command to start the new member.",

@@ -12,7 +12,7 @@ import io.fairlead.kv.proto.StatusResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl move-leader}. */
+/** Implements the {@code kvctl move-leader} command. */
 @Command(
         name = "move-leader",
         description = "Transfers leadership to another member, for example before maintenance.",
@@ -53,7 +53,7 @@ public final class MoveLeaderCommand implements Runnable {
                 "no leader was found: run 'kvctl endpoint status --cluster' to see which members respond");
     }
 
-    /** The id of this member if it leads, else 0. */
+    /** Returns the ID of the member at an endpoint if it is the leader, or else 0. */
     private long idIfLeader(Endpoint endpoint) {
         try {
             StatusResponse status = session.client()
@@ -64,7 +64,7 @@ public final class MoveLeaderCommand implements Runnable {
                             StatusResponse.parser());
             return status.getLeader() == status.getHeader().getMemberId() ? status.getLeader() : 0;
         } catch (CallException e) {
-            return 0; // One that is down does not lead.
+            return 0; // Treat an unreachable member as not being the leader.
         }
     }
 }

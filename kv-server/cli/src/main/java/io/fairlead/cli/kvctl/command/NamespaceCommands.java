@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl namespace}. */
+/** Implements the {@code kvctl namespace} command. */
 @Command(name = "namespace", description = "Lists, describes and deletes namespaces.")
 public final class NamespaceCommands {
     private static final String[] COLUMNS = {"namespace", "displayName", "documents", "description"};

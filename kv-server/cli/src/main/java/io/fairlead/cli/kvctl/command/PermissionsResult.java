@@ -22,7 +22,7 @@ record PermissionsResult(String role, AuthRoleGetResponse response) implements C
         print(terminal, Permission.Type.READ);
     }
 
-    /** Prints all but those that allow {@code other} alone. */
+    /** Prints the key ranges of all permissions except those of the excluded type. */
     private void print(Terminal terminal, Permission.Type other) {
         if (role.equals("root") && response.getPermCount() == 0) {
             terminal.println(ALL);

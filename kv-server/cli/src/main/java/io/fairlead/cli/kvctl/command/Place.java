@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say where one service or document is. */
+/** The options that select the namespace and group of one service or document. */
 final class Place extends NamespaceOptions {
     @Option(names = "--group", paramLabel = "NAME", description = "The group. Default: DEFAULT_GROUP.")
     @Nullable String group;
@@ -16,12 +16,12 @@ final class Place extends NamespaceOptions {
         return group;
     }
 
-    /** The options as they were given, for a command that a message suggests. */
+    /** Returns these options as command-line text, for use in a suggested command. */
     String arguments() {
         return printable((namespace == null ? "" : " -n " + namespace) + (group == null ? "" : " --group " + group));
     }
 
-    /** For messages, which must say which environment was meant. */
+    /** Returns a name with its namespace and group, so that messages identify the environment. */
     String describe(String name) {
         return printable(name) + " in namespace " + Objects.requireNonNullElse(namespace, "public")
                 + (group == null ? "" : " and group " + group);

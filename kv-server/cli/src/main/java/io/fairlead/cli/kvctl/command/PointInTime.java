@@ -25,18 +25,21 @@ import java.util.regex.Pattern;
  * @param text the value as the user wrote it
  */
 record PointInTime(String text) {
-    /** For the help of options that take one. */
+    /** The help text for options that accept a point in time. */
     static final String KINDS = "a revision, a time such as 14:30, or a relative time such as '10 minutes ago'";
 
-    /** How they are written. */
+    /** Examples of the accepted formats, for help and error messages. */
     static final String FORMS = "a revision, '10 minutes ago', '14:30', '2026-01-31 14:30' or 2026-01-31T14:30:00Z";
 
     private static final Pattern REVISION = Pattern.compile("\\d{1,18}");
 
-    /** With at most nine digits, even a number of days is in the range of {@link Instant}. */
+    /**
+     * Matches numbers of ten or more digits. With fewer, even a number of days stays within the range of
+     * {@link Instant}.
+     */
     private static final Pattern TOO_LARGE = Pattern.compile("(?<![\\d.,])\\d{10}");
 
-    /** Which revision that was; 0 for the newest. */
+    /** Returns the store's revision at this point in time, or 0 for the latest revision. */
     long resolveRevision(CommandContext session) {
         if (isNow()) {
             return 0;
@@ -60,12 +63,12 @@ record PointInTime(String text) {
         return revision;
     }
 
-    /** Whether it is the present, for which members take revision 0. */
+    /** Returns whether the value is the keyword {@code now}. */
     boolean isNow() {
         return text.strip().equalsIgnoreCase("now");
     }
 
-    /** The time that is meant, if it is no revision. */
+    /** Parses the value as an absolute or relative time. */
     Instant toInstant(Clock clock) {
         String words = text.strip().toLowerCase(Locale.ROOT);
         Optional<Duration> ago = Durations.parseUnsigned(words.replaceFirst("ago$", ""));
@@ -82,13 +85,13 @@ record PointInTime(String text) {
             try {
                 return form.apply(text.strip());
             } catch (DateTimeException e) {
-                // It may be of another form.
+                // Try the next format.
             }
         }
         throw invalidPointInTime();
     }
 
-    /** Today, or yesterday if that is still to come. */
+    /** Returns the most recent occurrence of a time of day, which is today or yesterday. */
     private static Instant lastOccurrence(LocalTime time, Clock clock) {
         Instant today =
                 LocalDate.now(clock).atTime(time).atZone(clock.getZone()).toInstant();

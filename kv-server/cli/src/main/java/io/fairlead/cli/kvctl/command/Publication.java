@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options and the work of {@code kvctl config put}. */
+/** Declares the options of {@code kvctl config put}, and runs it. */
 final class Publication {
     @Parameters(paramLabel = "FILE", description = "The file to publish.")
     Path file = Path.of("");

@@ -30,15 +30,15 @@ final class PutBatchPipeline implements AutoCloseable {
     private record PendingBatch(Set<ByteString> keys, CompletableFuture<Integer> changed) {}
 
     /**
-     * Creates one.
+     * Creates the pipeline.
      *
-     * @param work does one batch, and says how many keys it has changed
+     * @param work writes one batch, and returns the number of changed keys
      */
     PutBatchPipeline(ToIntFunction<Map<ByteString, PutRequest>> work) {
         this.work = work;
     }
 
-    /** Begins a batch, as soon as there is room for it. */
+    /** Starts a batch. Blocks while too many batches are in flight, or one of them shares a key with this batch. */
     void submit(Map<ByteString, PutRequest> batch) {
         awaitPendingAtMost(batch.keySet().stream().anyMatch(keys::contains) ? 0 : AT_ONCE - 1);
         keys.addAll(batch.keySet());
@@ -46,7 +46,7 @@ final class PutBatchPipeline implements AutoCloseable {
                 new PendingBatch(batch.keySet(), CompletableFuture.supplyAsync(() -> work.applyAsInt(batch), threads)));
     }
 
-    /** Waits for all, and says how many keys were changed. */
+    /** Waits for all batches, and returns the total number of changed keys. */
     long awaitAll() {
         awaitPendingAtMost(0);
         return changed;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl put}. */
+/** Implements the {@code kvctl put} command. */
 @Command(
         name = "put",
         description = "Sets the value of a key.",
@@ -64,7 +64,7 @@ public final class PutCommand implements Runnable {
                 new PutResult(session.client().write("etcdserverpb.KV/Put", buildRequest(), PutResponse.parser())));
     }
 
-    /** What is to be done. */
+    /** Builds the put request from the command's arguments. */
     PutRequest buildRequest() {
         if (keepsValue && value != null) {
             throw new CommandException(
@@ -90,13 +90,13 @@ public final class PutCommand implements Runnable {
                 return bytes;
             }
         } catch (IOException e) {
-            // as if there were none
+            // Treat unreadable input like empty input.
         }
         throw new CommandException(
                 CommandException.BAD_ARGUMENTS, "put command needs 1 argument and input from stdin or 2 arguments");
     }
 
-    /** A key has been put. */
+    /** The output of {@code kvctl put}, optionally with the previous value. */
     final class PutResult implements CommandResult {
         private final PutResponse response;
 

@@ -40,12 +40,12 @@ final class PutLoadGenerator {
     }
 
     /**
-     * Puts keys and returns when all are done.
+     * Puts keys, and returns when all requests have completed.
      *
-     * @param clients how many call at once
-     * @param total how many keys
-     * @param perSecond the pace; infinite for as fast as possible
-     * @param progress hears now and then how many are done
+     * @param clients the number of concurrent clients
+     * @param total the number of keys
+     * @param perSecond the request rate, or infinity for no limit
+     * @param progress receives the number of started requests once per second
      */
     void run(int clients, long total, double perSecond, LongConsumer progress) {
         long start = System.nanoTime();
@@ -108,13 +108,13 @@ final class PutLoadGenerator {
         return slowestSeconds;
     }
 
-    /** How far they are from the mean. */
+    /** Returns the standard deviation of the latency of successful writes. */
     synchronized double deviationSeconds() {
         double mean = sum / Math.max(1, writes);
         return Math.sqrt(Math.max(0, sumOfSquares / Math.max(1, writes) - mean * mean));
     }
 
-    /** What went wrong, and how often. */
+    /** Returns the number of failures for each error message. */
     synchronized Map<String, Integer> errors() {
         return Map.copyOf(errors);
     }

@@ -26,7 +26,7 @@ final class RegistryApi {
 
     private final AccessApi api;
 
-    /** A request to one instance. {@code done} begins the line that reports it. */
+    /** A request that changes one instance. {@code pastTenseVerb} starts the line that reports its success. */
     record Change(
             String done,
             String method,
@@ -89,7 +89,7 @@ final class RegistryApi {
         return row;
     }
 
-    /** A service without instances does not exist, and its name or namespace is probably misspelled. */
+    /** Fetches a service. Fails if it has no instances, because its name or namespace is then probably misspelled. */
     private JsonNode service(ServiceRef service) {
         JsonNode found = api.get(service.path(""));
         if (found.path("instances").isEmpty()) {
@@ -160,7 +160,7 @@ final class RegistryApi {
                         output.length() > MAX_OUTPUT_LENGTH ? output.substring(0, MAX_OUTPUT_LENGTH) + "..." : output);
     }
 
-    /** Changes the instances one after the other. A misspelled ID among several changes none. */
+    /** Applies a change to each instance in turn. All IDs are checked first, so a misspelled ID changes nothing. */
     void change(ServiceRef service, List<String> ids, Change change) {
         if (ids.size() > 1) {
             ids.forEach(id -> withIdHint(service, id, () -> api.get(service.instancePath(id, "") + "&consistent")));
@@ -212,7 +212,7 @@ final class RegistryApi {
         }
     }
 
-    /** The IDs of the instances with an address, which may lack the port. */
+    /** Returns the IDs of the instances at an address, given as {@code host} or {@code host:port}. */
     private List<String> idsAt(ServiceRef service, String address) {
         try {
             return api.get(service.path(""))

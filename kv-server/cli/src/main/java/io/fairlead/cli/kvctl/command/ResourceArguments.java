@@ -42,8 +42,9 @@ final class ResourceArguments {
     boolean isFromKey;
 
     /**
-     * Whether the arguments are {@code KEY [END]}: as in etcdctl, the command then abbreviates the one for keys. A
-     * misspelled type is not taken for the start of a range, which could grant far too many keys.
+     * Returns whether the arguments are an etcd key range, {@code KEY [END]}, instead of a typed resource. In that case
+     * {@code grant} abbreviates {@code grant-permission}, as in etcdctl. A misspelled resource type is not treated as
+     * the start of a range, which could grant far too many keys.
      */
     boolean selectsKeys(String type, @Nullable List<String> names, Terminal terminal) {
         if (namespace != null || group != null || (names != null && names.size() > 1)) {

@@ -30,9 +30,9 @@ final class ResumingWatch implements Runnable {
     private volatile @Nullable ClientStream<WatchResponse> stream;
 
     /**
-     * Creates one.
+     * Creates the watch.
      *
-     * @param command runs for each change, if there is one
+     * @param command the program to run for each event, or an empty list for none
      */
     ResumingWatch(CommandContext session, WatchCreateRequest request, List<String> command) {
         this.session = session;
@@ -41,7 +41,7 @@ final class ResumingWatch implements Runnable {
         this.next = request.getStartRevision();
     }
 
-    /** Returns when the members end it for good. */
+    /** Prints events until the server cancels the watch. */
     @Override
     public void run() {
         boolean goesOn = true;
@@ -70,7 +70,7 @@ final class ResumingWatch implements Runnable {
 
     private boolean handleResponse(WatchResponse response) {
         if (response.getCreated() && !response.getCanceled()) {
-            // A watch of what is to come begins here, and must not begin later if the member is lost.
+            // Record the start revision of a watch for future events, so that a failover misses none.
             next = next == 0 ? response.getHeader().getRevision() + 1 : next;
             return true;
         }
@@ -108,7 +108,7 @@ final class ResumingWatch implements Runnable {
         }
     }
 
-    /** The answer comes with the changes. */
+    /** Requests a progress notification, which arrives on the watch stream. */
     void requestProgress() {
         ClientStream<WatchResponse> open = stream;
         if (open != null) {
@@ -118,7 +118,7 @@ final class ResumingWatch implements Runnable {
         }
     }
 
-    /** What has changed. */
+    /** The output for one watch response. */
     private final class EventsResult implements CommandResult {
         private final WatchResponse response;
 

@@ -18,7 +18,7 @@ final class RevisionTimeLookup {
 
     private RevisionTimeLookup() {}
 
-    /** The time of each revision, for people; empty for those of which nobody knows. */
+    /** Returns the formatted creation time of each revision, or an empty string if the time is unknown. */
     static List<String> lookUp(HttpApiClient pages, List<Long> revisions) {
         List<String> times = new ArrayList<>();
         for (int from = 0; from < revisions.size(); from += AT_ONCE) {

@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl role}. */
+/** Implements the {@code kvctl role} command. */
 @Command(name = "role", description = "Manages roles, which grant access to services, documents, znodes and keys.")
 public final class RoleCommands {
     private final CommandContext session;
@@ -247,7 +247,9 @@ public final class RoleCommands {
         };
     }
 
-    /** No permission is for the empty key, which cannot exist. */
+    /**
+     * Builds the key range of a permission. The empty key cannot exist, so it is replaced by the lowest possible key.
+     */
     private static RequestRange permissionRange(String key, @Nullable String end, boolean prefix, boolean fromKey) {
         RequestRange range = RequestRange.of(key, end, prefix, fromKey);
         return key.isEmpty() ? new RequestRange(RequestRange.OPEN, range.end()) : range;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl rollback}. */
+/** Implements the {@code kvctl rollback} command. */
 @Command(
         name = "rollback",
         description = "Restores all keys with a prefix to an earlier state. Shows the changes, asks for confirmation,"
@@ -107,7 +107,7 @@ public final class RollbackCommand implements Runnable {
                 .getRevision();
     }
 
-    /** What has gone with its lease does not come back: nobody would ever take it away again. */
+    /** Filters out keys whose lease has ended. Restoring them without the lease would keep them forever. */
     private List<KeyDifference> withoutExpiredLeases(ClusterClient client, List<KeyDifference> differences) {
         Map<Long, Boolean> lives = new HashMap<>();
         return differences.stream()
@@ -134,7 +134,10 @@ public final class RollbackCommand implements Runnable {
                 > 0;
     }
 
-    /** All keys of the range must be older than what was looked at, and those that change must still be there as they were. */
+    /**
+     * Builds the rollback transaction. It succeeds only if no key in the range was written after the preview, and no
+     * key to be changed was deleted.
+     */
     private static TxnRequest buildTransaction(RequestRange range, long now, List<KeyDifference> differences) {
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl service}. */
+/** Implements the {@code kvctl service} command. */
 @Command(name = "service", description = "Lists, registers, drains and watches services and their instances.")
 public final class ServiceCommands {
     private final CommandContext context;

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments and the work of {@code kvctl service events} and {@code watch}. */
+/** Declares the arguments of {@code kvctl service events} and {@code kvctl service watch}, and runs them. */
 final class ServiceEvents {
     private static final String[] COLUMNS = {"time", "event", "namespace", "service", "instance", "reason", "by"};
 
@@ -61,7 +61,7 @@ final class ServiceEvents {
         });
     }
 
-    /** A removal is preceded by a change that only records its reason. */
+    /** Returns false for the internal change event that precedes a deregistration and only records its reason. */
     private static boolean isShown(JsonNode event) {
         return !event.path("kind").asText().equals("changed")
                 || !event.path("why").asText().startsWith("left: ");

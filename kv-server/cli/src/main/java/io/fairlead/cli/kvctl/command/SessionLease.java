@@ -29,7 +29,7 @@ final class SessionLease implements AutoCloseable {
         this.ttlSeconds = granted.getTTL();
     }
 
-    /** Makes one. */
+    /** Grants a lease and starts renewing it in the background. */
     static SessionLease grant(CommandContext session, long ttlSeconds) {
         SessionLease lease = new SessionLease(
                 session,
@@ -65,7 +65,7 @@ final class SessionLease implements AutoCloseable {
                 }
                 lostNanos = began + ttl * 1_000_000_000;
             } catch (CallException e) {
-                // Another member may answer before the lease is lost.
+                // Keep trying, because another member may respond before the lease expires.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -74,7 +74,7 @@ final class SessionLease implements AutoCloseable {
         lost.countDown();
     }
 
-    /** Waits until the lease is gone against our will. */
+    /** Blocks until the lease has expired or another client has revoked it. */
     void awaitLoss() {
         try {
             lost.await();
@@ -83,7 +83,10 @@ final class SessionLease implements AutoCloseable {
         }
     }
 
-    /** Whoever waits for the lock need not wait for the lease to run out. Ending so is what was asked for. */
+    /**
+     * Revokes the lease on shutdown, so that the next waiter need not wait for its expiry. Exits with status 0, because
+     * a signal is the normal way to end the command.
+     */
     private void onShutdown() {
         if (!isRevoked.get()) {
             close();
@@ -103,7 +106,7 @@ final class SessionLease implements AutoCloseable {
                                 LeaseRevokeRequest.newBuilder().setID(id()).build(),
                                 LeaseRevokeResponse.parser());
             } catch (CommandException e) {
-                // It runs out by itself.
+                // If the revocation fails, the lease expires after its TTL.
             }
         }
     }

@@ -103,7 +103,7 @@ public final class SnapshotCommands {
         }
     }
 
-    /** What is in a snapshot, as etcdutl says it. */
+    /** The output of {@code kvctl snapshot status}, in etcdutl's format. */
     private record StatusResult(BackupFigures figures) implements CommandResult {
         @Override
         public void printSimple(Terminal terminal) {

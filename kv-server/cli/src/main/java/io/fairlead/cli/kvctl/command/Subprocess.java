@@ -14,9 +14,9 @@ final class Subprocess {
     private Subprocess() {}
 
     /**
-     * Runs one and answers its exit code.
+     * Runs a program and returns its exit code.
      *
-     * @param environment what it gets besides this one's
+     * @param environment variables to add to the inherited environment
      */
     static int run(List<String> command, Map<String, String> environment, Redirect input) {
         ProcessBuilder program = new ProcessBuilder(command).inheritIO().redirectInput(input);

@@ -18,10 +18,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl token}. */
+/** Implements the {@code kvctl token} command. */
 @Command(name = "token", description = "Manages API tokens, which are long-lived credentials for programs.")
 public final class TokenCommands {
-    /** More than any token, so that the member rejects a longer input. */
+    /**
+     * The read limit for an imported token. It exceeds the longest valid token, so the server rejects truncated input.
+     */
     private static final int MAX_INPUT_BYTES = 4096;
 
     private final CommandContext context;
@@ -98,7 +100,7 @@ public final class TokenCommands {
             }
             return value;
         } catch (NoSuchFileException e) {
-            // The name is not repeated, because it may be the token itself.
+            // Do not print the file name, because the user may have passed the token itself.
             throw new CommandException(
                     CommandException.BAD_OPTION,
                     "--from-file: no such file; give a file that contains the token, or -");

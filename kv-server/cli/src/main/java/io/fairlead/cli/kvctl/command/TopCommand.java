@@ -23,7 +23,7 @@ import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kvctl top}. */
+/** Implements the {@code kvctl top} command. */
 @Command(
         name = "top",
         description = "Shows live statistics of all members and the most recent slow requests. In a terminal, it"
@@ -67,7 +67,7 @@ public final class TopCommand implements Runnable {
         }
     }
 
-    /** All of it at once, since a screen that is drawn bit by bit flickers. */
+    /** Renders the whole screen into a string, because drawing it incrementally would flicker. */
     private String page(Terminal terminal) {
         ByteArrayOutputStream page = new ByteArrayOutputStream();
         try (PrintStream out = new PrintStream(page, false, StandardCharsets.UTF_8)) {
@@ -125,7 +125,7 @@ public final class TopCommand implements Runnable {
         try {
             return pages.get(path).orElse(MissingNode.getInstance());
         } catch (CallException e) {
-            return MissingNode.getInstance(); // Not everybody may see it.
+            return MissingNode.getInstance(); // The user may lack permission for this endpoint.
         }
     }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code kvctl txn}. */
+/** Implements the {@code kvctl txn} command. */
 @Command(
         name = "txn",
         description = {
@@ -124,7 +124,7 @@ public final class TxnCommand implements Runnable {
         };
     }
 
-    /** An operation is written as the command that does it alone. */
+    /** Parses a transaction operation, which has the syntax of the get, put or del command. */
     private RequestOp parseOperation(String line) {
         List<String> words = LineTokenizer.tokenize(line);
         String name = words.get(0);
@@ -163,7 +163,7 @@ public final class TxnCommand implements Runnable {
         return new CommandException(CommandException.BAD_INPUT, message);
     }
 
-    /** What has been done, and what it said. */
+    /** The output of {@code kvctl txn}: which branch ran, and the result of each operation. */
     private final class TxnResult implements CommandResult {
         private final TxnResponse response;
 

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl user}. */
+/** Implements the {@code kvctl user} command. */
 @Command(name = "user", description = "Manages users, their passwords and their roles.")
 public final class UserCommands {
     private final CommandContext session;

@@ -3,7 +3,7 @@ package io.fairlead.cli.kvctl.command;
 import io.fairlead.server.Version;
 import picocli.CommandLine.Command;
 
-/** {@code kvctl version}. */
+/** Implements the {@code kvctl version} command. */
 @Command(
         name = "version",
         description = "Prints the kvctl version and the etcd API version.",

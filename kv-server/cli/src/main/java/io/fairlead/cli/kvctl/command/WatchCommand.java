@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl watch}. */
+/** Implements the {@code kvctl watch} command. */
 @Command(
         name = "watch",
         customSynopsis = "kvctl watch [OPTIONS] KEY [END] [-- COMMAND...]",
@@ -60,9 +60,9 @@ public final class WatchCommand implements Runnable {
     boolean interactive;
 
     /**
-     * Creates one.
+     * Creates the command.
      *
-     * @param command what stands behind {@code --}
+     * @param command the arguments after {@code --}
      */
     public WatchCommand(CommandContext session, List<String> command) {
         this.session = session;

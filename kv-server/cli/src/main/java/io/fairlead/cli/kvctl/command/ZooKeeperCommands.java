@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kvctl zookeeper}. */
+/** Implements the {@code kvctl zookeeper} command. */
 @Command(name = "zookeeper", description = "Imports the data of a ZooKeeper server.")
 public final class ZooKeeperCommands {
     private static final int LISTED_PATHS = 20;

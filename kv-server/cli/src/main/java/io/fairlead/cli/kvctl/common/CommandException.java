@@ -6,13 +6,13 @@ public class CommandException extends RuntimeException {
 
     /** A call failed, the command did not complete, or an argument is not recognized. */
     public static final int FAILED = 1;
-    /** Nobody could be asked. */
+    /** The exit code for a failure to connect or authenticate. */
     public static final int NO_CONNECTION = 2;
-    /** What came from standard input makes no sense. */
+    /** The exit code for invalid data on standard input. */
     public static final int BAD_INPUT = 3;
-    /** An option has a value that it does not know. */
+    /** The exit code for an invalid option value. */
     public static final int BAD_OPTION = 4;
-    /** Somebody else ended what would have gone on. */
+    /** The exit code for a command that was interrupted, or canceled by the server. */
     public static final int INTERRUPTED = 5;
     /** Arguments are missing, malformed, or contradict each other. */
     public static final int BAD_ARGUMENTS = 128;
@@ -20,9 +20,9 @@ public class CommandException extends RuntimeException {
     private final int exitCode;
 
     /**
-     * Creates one.
+     * Creates the exception.
      *
-     * @param exitCode the process ends with it; the codes are etcdctl's
+     * @param exitCode the process's exit code; the codes match etcdctl's
      */
     public CommandException(int exitCode, String message) {
         super(message);

@@ -22,7 +22,7 @@ public final class LosslessUtf8 {
 
     private LosslessUtf8() {}
 
-    /** A text for bytes. */
+    /** Decodes bytes as UTF-8, mapping each invalid byte to an unpaired surrogate. */
     public static String decode(ByteString bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = bytes.asReadOnlyByteBuffer();
@@ -37,7 +37,7 @@ public final class LosslessUtf8 {
         return out.flip().toString();
     }
 
-    /** The bytes of a text. */
+    /** Encodes a string as UTF-8, mapping unpaired surrogates back to the original bytes. */
     public static ByteString encode(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
         int from = 0;
@@ -55,7 +55,9 @@ public final class LosslessUtf8 {
         return ByteString.copyFrom(bytes.toByteArray());
     }
 
-    /** Java loses what its locale does not know; Linux still has it. */
+    /**
+     * Rereads the arguments from {@code /proc/self/cmdline} if the JVM could not decode them in its locale's charset.
+     */
     public static String[] recoverArguments(String... arguments) {
         if (String.join("", arguments).indexOf('\uFFFD') < 0) {
             return arguments;

@@ -38,7 +38,7 @@ public final class DirectoryFormat implements KeyFileFormat {
         };
     }
 
-    /** No name is empty but the last one, since systems leave those out. */
+    /** Converts a key to path components. Only the last may be empty, because file systems drop empty components. */
     private static List<String> encodePath(ByteString key) {
         List<String> names = new ArrayList<>();
         StringBuilder name = new StringBuilder();

@@ -12,13 +12,13 @@ import java.util.Locale;
 
 /** A format that stores keys and values in a file or directory. Reading returns exactly the bytes that were written. */
 public interface KeyFileFormat {
-    /** Begins to write. */
+    /** Creates the target, and returns a sink that writes keys to it. */
     Sink create(Path target) throws IOException;
 
-    /** Reads all of it, in its order. */
+    /** Reads all keys and values from the source, and passes them to the sink. */
     void read(SourceFile source, Sink records) throws IOException;
 
-    /** Takes one key after the other. */
+    /** Receives keys and values one at a time. */
     interface Sink extends Closeable {
         void put(ByteString key, ByteString value) throws IOException;
 
@@ -26,7 +26,10 @@ public interface KeyFileFormat {
         default void close() throws IOException {}
     }
 
-    /** Returns the format for the extension, in any case. A path without a known one is a directory. */
+    /**
+     * Returns the format for a path's extension, ignoring case. A path without a known extension is treated as a
+     * directory.
+     */
     static KeyFileFormat forPath(Path path) {
         String name = Files.isDirectory(path)
                 ? ""
@@ -40,7 +43,7 @@ public interface KeyFileFormat {
         return name.endsWith(".jsonl") || name.endsWith(".json") ? new JsonLinesFormat() : new DirectoryFormat();
     }
 
-    /** The text that bytes are; fails if they are none. */
+    /** Decodes bytes as UTF-8, and throws if they are not valid UTF-8. */
     static String decodeUtf8(ByteString bytes, String form) throws IOException {
         try {
             return StandardCharsets.UTF_8

@@ -52,7 +52,7 @@ final class PropertiesFormat implements KeyFileFormat {
     public void read(SourceFile source, Sink records) throws IOException {
         Properties properties = new Properties();
         try {
-            // The JDK's parser refuses the same texts, but does not say where.
+            // Validate with the server's parser first, because the JDK's errors do not include the position.
             properties.load(new StringReader(
                     DocumentDraft.of(ContentType.PROPERTIES, source.text()).content()));
         } catch (ConfigException e) {

@@ -26,7 +26,8 @@ public record SourceFile(Path path, String charset, boolean validates, Consumer<
     /** Opens the text, without its byte order mark. */
     BufferedReader open() throws IOException {
         if (charset.isEmpty() && Files.isRegularFile(path) && isUtf8()) {
-            // An export may be larger than the heap. A pipe can be read only once.
+            // Stream the file, because it may be larger than the heap. Pipes are excluded, because the UTF-8 check
+            // would consume them.
             BufferedReader in = Files.newBufferedReader(path);
             do {
                 in.mark(1);
@@ -58,7 +59,10 @@ public record SourceFile(Path path, String charset, boolean validates, Consumer<
         return new IOException(path + ": " + cause.getMessage(), cause);
     }
 
-    /** UTF-16 of ASCII text is also valid UTF-8, but has zero bytes. Old editors end a file with Control-Z. */
+    /**
+     * Returns whether the file is plain UTF-8. Zero bytes indicate UTF-16, and Control-Z is an old end-of-file marker;
+     * both need the full decoder.
+     */
     private boolean isUtf8() throws IOException {
         try (Reader in = Files.newBufferedReader(path)) {
             char[] buffer = new char[8192];

@@ -19,7 +19,7 @@ public final class TempPath implements AutoCloseable {
     private final Path path;
     private final Thread atEnd = new Thread(this::delete, "draft");
 
-    /** Takes away what may be there from an earlier time. */
+    /** Deletes anything that an earlier run left at the path, and registers the cleanup for shutdown. */
     public TempPath(Path path) {
         this.path = path;
         delete();
@@ -30,7 +30,7 @@ public final class TempPath implements AutoCloseable {
         return path;
     }
 
-    /** Gives it its final name in one step. The contents and the name then survive a power loss. */
+    /** Atomically renames the path to the target, and syncs both the contents and the rename to disk. */
     public void moveTo(Path target) throws IOException {
         try (Stream<Path> all = Files.walk(path)) {
             for (Path one : all.toList()) {
@@ -63,7 +63,7 @@ public final class TempPath implements AutoCloseable {
                 Files.deleteIfExists(one);
             }
         } catch (IOException | UncheckedIOException e) {
-            // The next attempt begins with this.
+            // The next run deletes the leftovers when it starts.
         }
     }
 
@@ -73,7 +73,7 @@ public final class TempPath implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(atEnd);
         } catch (IllegalStateException e) {
-            // The process ends, and does it once more.
+            // The JVM is already shutting down, and the hook repeats the deletion.
         }
     }
 }

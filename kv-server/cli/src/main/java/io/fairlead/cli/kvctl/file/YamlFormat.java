@@ -69,7 +69,7 @@ final class YamlFormat implements KeyFileFormat {
 
     @Override
     public void read(SourceFile source, Sink records) throws IOException {
-        // An error in the file must come before the first write.
+        // Parse the whole file first, so that a syntax error is reported before any key is written.
         Map<ByteString, ByteString> all = new LinkedHashMap<>();
         try {
             Node root = compose(source);
@@ -84,7 +84,7 @@ final class YamlFormat implements KeyFileFormat {
         }
     }
 
-    /** Returns the only part of the file that is not empty, or null. */
+    /** Returns the root of the file's only non-empty YAML document, or null if there is none. */
     private static @Nullable Node compose(SourceFile source) throws IOException {
         String text = source.text();
         YamlValidator.check(text, false); // Bounds what aliases expand to, and refuses cycles.
@@ -97,7 +97,7 @@ final class YamlFormat implements KeyFileFormat {
         }
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
-        options.setTagInspector(tag -> true); // Nothing is constructed.
+        options.setTagInspector(tag -> true); // Any tag is safe, because no objects are constructed.
         Composer parts = new Composer(YamlText.parser(text), new Resolver(), options);
         Node root = null;
         while (parts.checkNode()) {
@@ -127,7 +127,10 @@ final class YamlFormat implements KeyFileFormat {
         }
     }
 
-    /** The entries of a mapping. Its own take precedence over merged ones, and earlier merged ones over later ones. */
+    /**
+     * Returns the entries of a YAML mapping with merge keys resolved. Explicit entries override merged ones, and
+     * earlier merges override later ones.
+     */
     private static Map<ByteString, Node> entries(Path source, Node node) throws IOException {
         if (!(node instanceof MappingNode mapping)) {
             throw syntaxError(

@@ -9,21 +9,21 @@ import java.util.function.Consumer;
  * because scripts parse them.
  */
 public interface CommandResult {
-    /** For people and for scripts with {@code cut}. */
+    /** Prints the result in the default {@code simple} format. */
     void printSimple(Terminal terminal);
 
-    /** A line for each value, for scripts with {@code grep}. */
+    /** Prints the result in the {@code fields} format, with one value per line. */
     void printFields(FieldPrinter fields);
 
-    /** What JSON is made of: a message, a map, a list, a text or a number. */
+    /** Returns the value to encode as JSON: a protobuf message, map, list, string or number. */
     Object toJson();
 
-    /** Rows and columns. */
+    /** Returns the result as a table, or throws if the command does not support that format. */
     default Table toTable() {
         throw unsupported("table");
     }
 
-    /** The message itself. */
+    /** Returns the result as a protobuf message, or throws if the command does not support that format. */
     default Message toProtobuf() {
         if (toJson() instanceof Message message) {
             return message;
@@ -35,12 +35,14 @@ public interface CommandResult {
         return new CommandException(CommandException.BAD_OPTION, form + " not supported as output format");
     }
 
-    /** Something was done, and there is little to say. */
+    /** Creates a result whose {@code simple} format is a single line. */
     static CommandResult ofLine(Message message, String line) {
         return of(message, terminal -> terminal.println(line));
     }
 
-    /** A message of which only its header is worth fields. */
+    /**
+     * Creates a result with a custom {@code simple} format. Its {@code fields} format shows only the response header.
+     */
     static CommandResult of(Message message, Consumer<Terminal> simple) {
         return new CommandResult() {
             @Override

@@ -9,7 +9,9 @@ public final class ConfirmationPrompt {
 
     private ConfirmationPrompt() {}
 
-    /** Asks the user to confirm. Without a terminal, the option is required instead. */
+    /**
+     * Prompts for confirmation, and throws if the user declines. Without a terminal, {@code --yes} is required instead.
+     */
     public static void confirm(Terminal terminal, boolean isConfirmed, String question) {
         if (isConfirmed) {
             return;

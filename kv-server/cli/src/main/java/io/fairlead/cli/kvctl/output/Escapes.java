@@ -10,29 +10,29 @@ import java.util.Locale;
 
 /** Escapes bytes for display on a terminal, or as a quoted string in Go's syntax. */
 public final class Escapes {
-    /** Letters for the control characters from {@link #FIRST_CONTROL} on. */
+    /** The escape letters of consecutive control characters, starting at {@link #FIRST_CONTROL}. */
     public static final String CONTROLS = "abtnvfr";
 
     public static final int FIRST_CONTROL = 7;
 
     private Escapes() {}
 
-    /** For a screen: lines and tabs stay, other control characters and what is no text become escapes. */
+    /** Escapes invalid UTF-8 and control characters, except newlines and tabs, for display on a terminal. */
     static String forScreen(ByteString bytes) {
         return escape(bytes, false);
     }
 
-    /** For a line of a table: nothing that would break it. */
+    /** Escapes bytes for a single line of output, including newlines and tabs. */
     public static String singleLine(ByteString bytes) {
         return forScreen(bytes).replace("\n", "\\n").replace("\t", "\\t");
     }
 
-    /** In double quotes, as Go's {@code %q} does it. */
+    /** Returns the bytes as a double-quoted string, like Go's {@code %q}. */
     public static String quoted(ByteString bytes) {
         return '"' + escape(bytes, true) + '"';
     }
 
-    /** Each byte as {@code \x61}. */
+    /** Formats each byte as a hexadecimal escape, such as {@code \x61}. */
     public static String hex(ByteString bytes) {
         StringBuilder hex = new StringBuilder(bytes.size() * 4);
         for (int i = 0; i < bytes.size(); i++) {

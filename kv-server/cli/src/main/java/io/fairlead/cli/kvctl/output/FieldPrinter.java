@@ -13,13 +13,13 @@ import java.util.Locale;
  * @param hex whether IDs are printed in hexadecimal
  */
 public record FieldPrinter(Terminal terminal, boolean hex) {
-    /** The header of a response. */
+    /** Prints the header fields of a response. */
     public void header(Message response) {
         FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");
         header((ResponseHeader) response.getField(field));
     }
 
-    /** The same, of one that stands alone. */
+    /** Prints the cluster ID, member ID, revision and term. */
     void header(ResponseHeader header) {
         id("ClusterID", header.getClusterId(), "%x");
         id("MemberID", header.getMemberId(), "%x");
@@ -29,7 +29,7 @@ public record FieldPrinter(Terminal terminal, boolean hex) {
         value("RaftTerm", header.getRaftTerm());
     }
 
-    /** A key with all that is known of it; the names begin with {@code prefix}. */
+    /** Prints a key, its value and its metadata, with {@code prefix} before each field name. */
     public void keyValue(String prefix, KeyValue kv) {
         text(prefix + "Key", kv.getKey());
         value(prefix + "CreateRevision", kv.getCreateRevision());
@@ -39,22 +39,22 @@ public record FieldPrinter(Terminal terminal, boolean hex) {
         id(prefix + "Lease", kv.getLease(), "%016x");
     }
 
-    /** A number that is hexadecimal when asked for. */
+    /** Prints an ID in decimal, or in hexadecimal with {@code --hex}. */
     public void id(String name, long id, String hexFormat) {
         value(name, hex ? String.format(Locale.ROOT, hexFormat, id) : Long.toUnsignedString(id));
     }
 
-    /** A text in quotes. */
+    /** Prints a field with a quoted string value. */
     public void text(String name, String text) {
         text(name, ByteString.copyFromUtf8(text));
     }
 
-    /** The same for bytes. */
+    /** Prints a field whose bytes are escaped and quoted. */
     public void text(String name, ByteString text) {
         value(name, Escapes.quoted(text));
     }
 
-    /** A value as it is. */
+    /** Prints a field with an unquoted value. */
     public void value(String name, Object value) {
         terminal.out().println('"' + name + "\" : " + value);
     }

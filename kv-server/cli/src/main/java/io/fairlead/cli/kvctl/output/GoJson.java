@@ -20,14 +20,14 @@ public final class GoJson {
 
     private GoJson() {}
 
-    /** Writes a message, a map, a list, a text, a number, or a truth value. */
+    /** Encodes a protobuf message, map, list, string, number or boolean as JSON. */
     public static String encode(Object value) {
         GoJson json = new GoJson();
         json.writeValue(value);
         return json.json.toString();
     }
 
-    /** A list that Go has never made when there is nothing in it, and then calls null. */
+    /** Returns a JSON null for an empty list, because Go encodes a nil slice as null. */
     public static Object nullIfEmpty(List<?> elements) {
         return elements.isEmpty() ? Null.INSTANCE : elements;
     }
@@ -41,7 +41,7 @@ public final class GoJson {
         }
     }
 
-    /** An object of names and values, one after the other. */
+    /** Builds a JSON object from alternating names and values. */
     public static Map<String, Object> object(Object... namesAndValues) {
         Map<String, Object> members = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -50,7 +50,7 @@ public final class GoJson {
         return members;
     }
 
-    /** An object with what is set in a message, to which more can be added. */
+    /** Returns a mutable map of the fields that are set in a message. */
     public static Map<String, Object> fieldsOf(Message message) {
         Map<String, Object> members = new LinkedHashMap<>();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
@@ -70,7 +70,7 @@ public final class GoJson {
         return members;
     }
 
-    /** Java has no numbers without a sign. */
+    /** Converts an integer field so that it prints as unsigned, since Java has only signed types. */
     private static Object toUnsigned(FieldDescriptor field, Object value) {
         if (value instanceof Long number && field.getType() == FieldDescriptor.Type.UINT64) {
             return new Unsigned(number);

@@ -19,7 +19,7 @@ public final class Keyboard implements AutoCloseable {
         stty("-icanon", "-echo");
     }
 
-    /** Waits for a key, and says whether it was typed in time. */
+    /** Waits for the user to press a key, and returns false if the timeout expires first. */
     public boolean awaitKey(char key, Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
         try {
@@ -47,11 +47,11 @@ public final class Keyboard implements AutoCloseable {
         try {
             boolean unused = Runtime.getRuntime().removeShutdownHook(atEnd);
         } catch (IllegalStateException e) {
-            // The process ends, and does it once more.
+            // The JVM is already shutting down, and the hook restores the terminal again.
         }
     }
 
-    /** Changes the terminal that standard input is. Where it is none there is nothing to change, and it fails. */
+    /** Runs {@code stty} on standard input. Has no effect if standard input is not a terminal. */
     static void stty(String... settings) {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(settings));
@@ -62,7 +62,7 @@ public final class Keyboard implements AutoCloseable {
                     .start()
                     .waitFor();
         } catch (IOException e) {
-            // A system without it shows what is typed.
+            // Without stty, typed characters are still echoed.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

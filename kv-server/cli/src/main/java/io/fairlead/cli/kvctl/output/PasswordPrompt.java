@@ -7,7 +7,7 @@ public final class PasswordPrompt {
     /** Reads a password without showing it. */
     public static String read(Terminal terminal, String question) {
         terminal.out().flush();
-        Keyboard.stty("-echo"); // Before the prompt, so that early keystrokes are not shown.
+        Keyboard.stty("-echo"); // Disable echo before the prompt, so that early keystrokes are not shown.
         terminal.err().print(question);
         terminal.err().flush();
         try {

@@ -15,10 +15,10 @@ public final class ProgressBar implements AutoCloseable {
     private long drawnNanos = beganNanos - PERIOD_NANOS;
 
     /**
-     * Begins.
+     * Creates a progress bar.
      *
-     * @param what a word or two
-     * @param total when all is done; 0 if nobody knows
+     * @param what a short label
+     * @param total the total amount of work, or 0 if it is unknown
      */
     public ProgressBar(Terminal terminal, String what, long total) {
         this.terminal = terminal;
@@ -26,7 +26,7 @@ public final class ProgressBar implements AutoCloseable {
         this.total = total;
     }
 
-    /** So much is done in all. */
+    /** Updates the bar with the total amount of work completed so far. */
     public void update(long done) {
         long now = System.nanoTime();
         if (terminal.isStderrTty() && now - drawnNanos >= PERIOD_NANOS) {
@@ -48,7 +48,7 @@ public final class ProgressBar implements AutoCloseable {
                 Locale.ROOT, "%s [%s] %3.0f%%  %d s left", what, bar, part * 100, TimeUnit.NANOSECONDS.toSeconds(left));
     }
 
-    /** Takes the line away: what is printed behind it says how it ended. */
+    /** Erases the progress bar, so that the command's result can be printed in its place. */
     @Override
     public void close() {
         if (terminal.isStderrTty()) {

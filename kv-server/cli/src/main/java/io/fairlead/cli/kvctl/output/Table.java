@@ -10,12 +10,14 @@ public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
     private boolean beginsLeft;
 
-    /** Without rows yet. */
+    /** Creates an empty table with the given column titles. */
     public Table(String... header) {
         this.header = List.of(header);
     }
 
-    /** In a frame, cells stand on the left: for texts of any length. Elsewhere they stand on the right, as with etcdctl. */
+    /**
+     * Left-aligns the cells of a framed table, which suits long text. The default is right alignment, as in etcdctl.
+     */
     public Table alignLeft() {
         beginsLeft = true;
         return this;
@@ -27,7 +29,7 @@ public final class Table {
         return this;
     }
 
-    /** In a frame, as etcdctl draws it. */
+    /** Prints the table with borders, like etcdctl. */
     public void printFramed(Terminal terminal) {
         int[] widths = widths();
         StringBuilder rule = new StringBuilder("+");
@@ -57,7 +59,7 @@ public final class Table {
         terminal.out().println(rule);
     }
 
-    /** For scripts, with commas between columns; aligned where a person looks. */
+    /** Prints aligned columns on a terminal, and comma-separated rows otherwise. */
     public void printSimple(Terminal terminal) {
         if (terminal.isStdoutTty()) {
             printAligned(terminal);
@@ -66,7 +68,7 @@ public final class Table {
         }
     }
 
-    /** Without a frame, for a quick look. */
+    /** Prints aligned columns without borders. */
     public void printAligned(Terminal terminal) {
         int[] widths = widths();
         StringBuilder line = new StringBuilder();

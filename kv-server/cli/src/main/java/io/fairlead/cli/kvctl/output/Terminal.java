@@ -29,7 +29,10 @@ import picocli.CommandLine.Help.ColorScheme;
  */
 public record Terminal(
         InputStream in, PrintStream out, PrintStream err, boolean isStdoutTty, boolean isStderrTty, boolean hasColors) {
-    /** The process's own; the script that starts it knows which of them are screens, and Java does not. */
+    /**
+     * Returns the standard streams of this process. The launcher script passes in which of them are terminals, because
+     * Java cannot detect that.
+     */
     public static Terminal ofProcess(Map<String, String> environment) {
         String screens = System.getProperty("kvctl.screens", "");
         return new Terminal(
@@ -48,8 +51,8 @@ public record Terminal(
     }
 
     /**
-     * Prints a key or a value and ends the line. Scripts get the bytes as they are. On a screen those that would act on it
-     * are shown as escapes, since whoever may write a value could otherwise write on the screens of all who read it.
+     * Prints a key or value and a newline. Pipes receive the raw bytes. On a terminal, control characters are escaped,
+     * so that a stored value cannot manipulate the reader's terminal.
      */
     void println(ByteString bytes) {
         if (isStdoutTty) {
@@ -61,17 +64,17 @@ public record Terminal(
         }
     }
 
-    /** The same for a text. */
+    /** Prints a line, and escapes control characters if the output is a terminal. */
     public void println(String text) {
         println(LosslessUtf8.encode(text));
     }
 
-    /** Puts a text that is no user's into a colour, where there are colours. */
+    /** Wraps text in ANSI color codes if colors are enabled. Does not escape the text. */
     public String in(Color colour, String text) {
         return isStdoutTty && hasColors ? colour.begin + text + "\u001b[0m" : text;
     }
 
-    /** Reads a line; null if there is none any more. */
+    /** Reads a line from standard input, or returns null at the end of input. */
     public @Nullable String readLine() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try {
@@ -85,40 +88,40 @@ public record Terminal(
         }
     }
 
-    /** Says on the side what goes wrong. */
+    /** Prints a warning or error to standard error. */
     public void warn(String text) {
         out.flush();
         err.println(isStderrTty ? Escapes.forScreen(LosslessUtf8.encode(text)) : text);
         err.flush();
     }
 
-    /** For pages of help. */
+    /** Returns a writer on standard output, for help text. */
     public PrintWriter printer() {
         return new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), true);
     }
 
-    /** The same. */
+    /** Returns the color scheme for help text. */
     public ColorScheme colorScheme() {
         return Help.defaultColorScheme(isStdoutTty && hasColors ? Help.Ansi.ON : Help.Ansi.OFF);
     }
 
-    /** Ends what was begun: everything printed so far is out. */
+    /** Flushes standard output and standard error. */
     public void flush() {
         out.flush();
         err.flush();
     }
 
-    /** What draws an eye, and to what. */
+    /** The ANSI styles for terminal output. */
     public enum Color {
-        /** Headings. */
+        /** Bold, for headings. */
         BOLD("\u001b[1m"),
-        /** All is well. */
+        /** Green, for success. */
         GOOD("\u001b[32m"),
-        /** Something is not. */
+        /** Red, for errors and deletions. */
         BAD("\u001b[31m"),
-        /** Somebody should look. */
+        /** Yellow, for warnings. */
         WARNING("\u001b[33m"),
-        /** What matters less. */
+        /** Dim, for secondary information. */
         FAINT("\u001b[2m");
 
         private final String begin;

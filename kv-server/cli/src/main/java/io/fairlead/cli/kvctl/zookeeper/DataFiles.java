@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public record DataFiles(Path directory, List<Path> snapshots, Path logDirectory, List<Path> logs, long epoch) {
     private static final Pattern NAME = Pattern.compile("(?:snapshot|log)\\.([0-9a-f]{1,16})(?:\\.gz|\\.snappy)?");
 
-    /** {@code source} is a data directory, its {@code version-2}, a configuration file or a snapshot. */
+    /**
+     * Locates ZooKeeper's files. {@code source} is a data directory, its {@code version-2} subdirectory, a
+     * configuration file or a snapshot.
+     */
     public static DataFiles find(Path source, @Nullable Path logDirectory) throws IOException {
         if (Files.isRegularFile(source) && source.toString().matches(".*\\.(cfg|conf|properties)")) {
             return fromConfiguration(source, logDirectory);

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the values of Jute, ZooKeeper's serialization format. */
 final class JuteInput extends DataInputStream {
-    /** Far above any {@code jute.maxbuffer} in use. A corrupt length must not exhaust the heap. */
+    /**
+     * The maximum buffer length, so that a corrupt length cannot exhaust the heap. It is far above any practical
+     * {@code jute.maxbuffer}.
+     */
     static final int MAX_LENGTH = (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
 
     JuteInput(InputStream in) {

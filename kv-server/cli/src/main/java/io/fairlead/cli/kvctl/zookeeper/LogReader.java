@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * only zeros follow is a torn write, which was never acknowledged. Anything else that is unreadable is corruption.
  */
 final class LogReader {
-    private static final int MAGIC = 0x5A4B4C47; // ZKLG
+    private static final int MAGIC = 0x5A4B4C47; // "ZKLG" in ASCII
     private static final int FILE_HEADER_BYTES = 16;
     private static final int RECORD_HEADER_BYTES = 12;
     private static final byte END_OF_RECORD = 'B';
@@ -60,7 +60,10 @@ final class LogReader {
         return isTorn;
     }
 
-    /** A corrupt length that reaches past the last record would otherwise look like a torn write. */
+    /**
+     * Returns whether a prefix of the bytes is a complete record. This detects a corrupt length field, which would
+     * otherwise look like a torn write.
+     */
     private static boolean endsEarlier(byte[] record, long expected) {
         Adler32 checksum = new Adler32();
         for (byte next : record) {

@@ -17,7 +17,7 @@ import java.util.zip.GZIPInputStream;
 
 /** Reads one snapshot, which may be compressed with gzip or Snappy, and verifies its checksums. */
 final class SnapshotReader {
-    private static final int MAGIC = 0x5A4B534E; // ZKSN
+    private static final int MAGIC = 0x5A4B534E; // "ZKSN" in ASCII
     private static final int GZIP_MAGIC = 0x1F8B;
     private static final long OPEN_ACL_ID = -1;
 
@@ -36,7 +36,7 @@ final class SnapshotReader {
         in = new JuteInput(new CheckedInputStream(plain, checksum));
     }
 
-    /** {@code zxid} is the one in the file's name; -1 if it has none. */
+    /** Reads a snapshot. {@code zxid} is the zxid in the file's name, or -1 if the name has none. */
     static SourceTree read(InputStream file, long zxid) throws IOException {
         InputStream bytes = new BufferedInputStream(file, 64 << 10);
         bytes.mark(2);
@@ -57,8 +57,8 @@ final class SnapshotReader {
         if (in.readInt() != MAGIC) {
             throw new IOException("the file is not a ZooKeeper snapshot");
         }
-        in.skipNBytes(Integer.BYTES + Long.BYTES); // version and database ID
-        in.skipNBytes(in.readInt() * (long) (Long.BYTES + Integer.BYTES)); // sessions
+        in.skipNBytes(Integer.BYTES + Long.BYTES); // Skip the version and database ID.
+        in.skipNBytes(in.readInt() * (long) (Long.BYTES + Integer.BYTES)); // Skip the sessions.
         Map<Long, List<ZnodeAcl>> acls = new HashMap<>(Map.of(OPEN_ACL_ID, Acls.OPEN));
         for (int left = in.readInt(); left > 0; left--) {
             acls.put(in.readLong(), in.readAcl());

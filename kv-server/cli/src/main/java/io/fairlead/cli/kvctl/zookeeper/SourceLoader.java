@@ -26,7 +26,7 @@ public final class SourceLoader {
     private final Terminal terminal;
     private final ObjectNode description = Json.MAPPER.createObjectNode();
 
-    /** ZooKeeper is known to have reached this transaction. */
+    /** The highest zxid that ZooKeeper is known to have reached. */
     private long reachedZxid;
 
     /**
@@ -138,7 +138,10 @@ public final class SourceLoader {
         }
     }
 
-    /** ZooKeeper itself only logs a mismatch, which a server's charset can also cause. */
+    /**
+     * Compares the tree with ZooKeeper's recorded digest. As in ZooKeeper, a mismatch is only a warning, because a
+     * server's charset can also cause it.
+     */
     private void checkDigest(SourceTree tree) {
         boolean matches = tree.recordedDigest.isPresent() && tree.recordedDigest.getAsLong() == tree.computeDigest();
         description.put("digest", tree.recordedDigest.isEmpty() ? "not recorded" : matches ? "matches" : "differs");
@@ -148,7 +151,7 @@ public final class SourceLoader {
         }
     }
 
-    /** Shows a progress bar until the stream is closed. */
+    /** Opens a file, and shows a progress bar until the stream is closed. */
     private InputStream open(Path file) throws IOException {
         ProgressBar progress = new ProgressBar(terminal, "read " + file.getFileName(), Files.size(file));
         return new FilterInputStream(Files.newInputStream(file)) {

@@ -23,7 +23,9 @@ final class SourceNode {
 
     byte @Nullable [] data;
 
-    /** Null if the ACL was first used while the snapshot was written. The log then has it. */
+    /**
+     * The node's ACL. Null if the ACL was created while the snapshot was being written; replaying the log then sets it.
+     */
     @Nullable List<ZnodeAcl> acl;
 
     long czxid;
@@ -39,7 +41,10 @@ final class SourceNode {
 
     long owner;
 
-    /** Release 3.5.3 marked TTL nodes with the bit of containers. */
+    /**
+     * Returns the node's TTL, or 0. Also accepts the encoding of ZooKeeper 3.5.3, which marked TTL nodes with the
+     * container bit.
+     */
     long ttlMillis() {
         long kind = owner & ~TTL_MILLIS_MASK;
         return kind == TTL || kind == CONTAINER ? owner & TTL_MILLIS_MASK : 0;

@@ -25,7 +25,10 @@ public final class SourceTree {
     /** All transactions up to this one are in the tree. */
     long zxid;
 
-    /** The newest transaction that the snapshot shows: ZooKeeper goes on writing while it takes one. */
+    /**
+     * The highest zxid in the snapshot's data. It can exceed the snapshot's own zxid, because ZooKeeper accepts writes
+     * while it takes a snapshot.
+     */
     long snapshotEndZxid;
 
     /** The digest that ZooKeeper computed at {@link #zxid}. */

@@ -66,7 +66,7 @@ final class TransactionReplay {
     void apply(byte[] record) throws IOException {
         try (JuteInput in = new JuteInput(new ByteArrayInputStream(record))) {
             session = in.readLong();
-            in.skipNBytes(Integer.BYTES); // the client's request ID
+            in.skipNBytes(Integer.BYTES); // Skip the client's request ID.
             zxid = in.readLong();
             timeMillis = in.readLong();
             if (zxid > tree.zxid) {
@@ -163,7 +163,9 @@ final class TransactionReplay {
         }
     }
 
-    /** A multi that failed is logged with all its operations, of which one or more are errors. */
+    /**
+     * Applies a multi transaction, unless it failed. A failed multi is also logged, with at least one error operation.
+     */
     private void multi(JuteInput in) throws IOException {
         List<Operation> operations = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
@@ -178,7 +180,7 @@ final class TransactionReplay {
         }
     }
 
-    /** The list of paths exists since release 3.6, and can be turned off. */
+    /** Deletes a session's ephemeral nodes. Since ZooKeeper 3.6, the transaction may list their paths. */
     private void closeSession(JuteInput in) throws IOException {
         if (in.available() > 0 && !isAtDigest(in)) {
             for (int left = in.readInt(); left > 0; left--) {

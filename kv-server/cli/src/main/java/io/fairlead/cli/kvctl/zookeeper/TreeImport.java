@@ -52,7 +52,7 @@ public final class TreeImport {
         this.terminal = terminal;
     }
 
-    /** Returns what the cluster can still take. Fails unless it accepts imports from this user. */
+    /** Returns the cluster's remaining capacity for znodes. Fails if this user may not import. */
     public static JsonNode capacity(HttpApiClient http) {
         try {
             return http.send("GET", ROOT + "capacity", null);
@@ -136,7 +136,10 @@ public final class TreeImport {
                 : Optional.empty();
     }
 
-    /** A container's children follow it at once, before the cluster would delete it as empty. */
+    /**
+     * Orders paths depth-first, so that a container's children are imported before the cluster deletes the container as
+     * empty.
+     */
     private static int compareDepthFirst(String left, String right) {
         for (int i = 0; i < Math.min(left.length(), right.length()); i++) {
             char a = left.charAt(i);

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Members that DNS names: a server for names of this test's own answers. */
+/** Tests DNS SRV discovery against a stub DNS server. */
 class SrvDiscoveryTest {
     private static final int HEADER_BYTES = 12;
     private static final short SRV = 33;
     private static final short FOUND = (short) 0x8180;
     private static final short NO_SUCH_NAME = (short) 0x8183;
 
-    /** What it knows: names, and the port at {@code n1.example.org}. */
+    /** The stub's SRV records: each name maps to a port on {@code n1.example.org}. */
     private static final Map<String, Integer> RECORDS = Map.of(
             "_etcd-client-ssl._tcp.example.org", 2379,
             "_etcd-client._tcp.example.org", 2380,
@@ -52,7 +52,7 @@ class SrvDiscoveryTest {
                 ByteBuffer answer = answer(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
                 socket.send(new DatagramPacket(answer.array(), answer.position(), packet.getSocketAddress()));
             } catch (IOException e) {
-                return; // It was closed.
+                return; // The socket was closed.
             }
         }
     }
@@ -66,7 +66,7 @@ class SrvDiscoveryTest {
             question.get(label);
             name.append(name.length() == 0 ? "" : ".").append(new String(label, StandardCharsets.US_ASCII));
         }
-        int end = question.position() + 4; // Type and class stand behind the name.
+        int end = question.position() + 4; // The query type and class follow the name.
         Integer port = RECORDS.get(name.toString());
         ByteBuffer answer = ByteBuffer.allocate(512)
                 .putShort(id)

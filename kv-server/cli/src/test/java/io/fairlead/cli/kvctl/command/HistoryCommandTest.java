@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What keys were before, and the way back there. */
+/** Tests the kvctl commands history, diff, rollback, export and import. */
 class HistoryCommandTest {
     private static final byte[] BINARY = {0, 1, -1, '\n', '%', ' '};
 

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Times as people write them. */
+/** Tests the parsing of absolute and relative times. */
 class PointInTimeTest {
-    /** An hour before that in London. */
+    /** A clock fixed at 15:00 in Berlin, which is 14:00 UTC. */
     private static final Clock CLOCK = Clock.fixed(Instant.parse("2026-01-31T14:00:00Z"), ZoneId.of("Europe/Berlin"));
 
     @ParameterizedTest
