@@ -26,13 +26,12 @@ final class EurekaRegistryClient implements RegistryClient {
     }
 
     @Override
-    public void register(int port) throws IOException {
+    public void register(int port, int ttlSeconds) throws IOException {
         String json = """
                 {"instance": {"instanceId": "%s", "app": "%s", "hostName": "127.0.0.1", "ipAddr": "127.0.0.1",
                   "port": {"$": %d, "@enabled": "true"}, "status": "UP", "leaseInfo": {"durationInSecs": %d},
                   "dataCenterInfo": {"name": "MyOwn"}}}""";
-        members.requestWithRetry(
-                "POST", APPS + service, json.formatted(id, service, port, RegistryDemoService.TTL_SECONDS));
+        members.requestWithRetry("POST", APPS + service, json.formatted(id, service, port, ttlSeconds));
     }
 
     @Override

@@ -26,10 +26,16 @@ final class FailoverHttpClient {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<URI> members;
+    private final Duration requestTimeout;
     private volatile int preferred;
 
     FailoverHttpClient(List<URI> members) {
+        this(members, CALL);
+    }
+
+    FailoverHttpClient(List<URI> members, Duration requestTimeout) {
         this.members = members;
+        this.requestTimeout = requestTimeout;
     }
 
     /** The HTTP status and JSON body of a member's response. */
@@ -81,7 +87,7 @@ final class FailoverHttpClient {
 
     private Response send(URI member, String method, String path, String body) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(member.resolve(path))
-                .timeout(CALL)
+                .timeout(requestTimeout)
                 .header("Accept", "application/json")
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))

@@ -6,7 +6,7 @@ import java.net.URI;
 /** A client for one of the registry's APIs, as a service instance uses it. */
 interface RegistryClient {
     /** Registers or re-registers the instance. */
-    void register(int port) throws IOException;
+    void register(int port, int ttlSeconds) throws IOException;
 
     /** Sends a heartbeat. Returns false if the instance must register again. */
     boolean renew() throws IOException;

@@ -44,7 +44,7 @@ public final class RegistryDemoService implements AutoCloseable {
         server.setExecutor(workers);
         server.createContext("/", this::handleRequest);
         server.start();
-        door.register(server.getAddress().getPort());
+        door.register(server.getAddress().getPort(), TTL_SECONDS);
         heartbeats = heart.scheduleWithFixedDelay(this::sendHeartbeat, 1, 1, TimeUnit.SECONDS);
     }
 
@@ -86,7 +86,7 @@ public final class RegistryDemoService implements AutoCloseable {
     private synchronized void sendHeartbeat() {
         try {
             if (!door.renew() && !isLeaving) {
-                door.register(server.getAddress().getPort());
+                door.register(server.getAddress().getPort(), TTL_SECONDS);
             }
         } catch (IOException e) {
             // No member responded. The next heartbeat tries again.

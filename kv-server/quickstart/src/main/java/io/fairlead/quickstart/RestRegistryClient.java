@@ -17,9 +17,9 @@ final class RestRegistryClient implements RegistryClient {
     }
 
     @Override
-    public void register(int port) throws IOException {
+    public void register(int port, int ttlSeconds) throws IOException {
         String json = "{\"host\": \"127.0.0.1\", \"port\": %d, \"ttlSeconds\": %d}";
-        members.requestWithRetry("PUT", instance, json.formatted(port, RegistryDemoService.TTL_SECONDS));
+        members.requestWithRetry("PUT", instance, json.formatted(port, ttlSeconds));
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.time.Duration;
  * <p><b>Threads:</b> any; calls block.
  */
 final class ServiceCaller {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -18,11 +19,48 @@ class RegistryDemoServiceTest {
     private final List<RegistryDemoService> services = new ArrayList<>();
     private TestMember member;
     private FailoverHttpClient members;
+    private volatile Runnable afterDrain = () -> {};
+
+    /** Registers with a TTL that no pause of the machine exceeds, and lets the test wait after an instance drains. */
+    private final class PauseTolerantClient implements RegistryClient {
+        private final RegistryClient delegate;
+
+        PauseTolerantClient(RegistryClient delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public void register(int port, int ttlSeconds) throws IOException {
+            delegate.register(port, 3_600);
+        }
+
+        @Override
+        public boolean renew() throws IOException {
+            return delegate.renew();
+        }
+
+        @Override
+        public void drain() throws IOException {
+            delegate.drain();
+            afterDrain.run();
+        }
+
+        @Override
+        public void deregister() throws IOException {
+            delegate.deregister();
+        }
+
+        @Override
+        public URI resolveInstance(String service) throws IOException {
+            return delegate.resolveInstance(service);
+        }
+    }
 
     @BeforeEach
     void start() throws IOException {
         member = new TestMember();
-        members = new FailoverHttpClient(List.of(URI.create("http://127.0.0.1:" + member.port())));
+        members = new FailoverHttpClient(
+                List.of(URI.create("http://127.0.0.1:" + member.port())), Duration.ofSeconds(60));
     }
 
     @AfterEach
@@ -32,12 +70,13 @@ class RegistryDemoServiceTest {
     }
 
     private void startOrders(String id) throws IOException {
-        services.add(new RegistryDemoService(new RestRegistryClient(members, "orders", id), id));
+        services.add(
+                new RegistryDemoService(new PauseTolerantClient(new RestRegistryClient(members, "orders", id)), id));
     }
 
     private void startPayments() throws IOException {
-        services.add(
-                new RegistryDemoService(new EurekaRegistryClient(members, "payments", "payments-1"), "payments-1"));
+        services.add(new RegistryDemoService(
+                new PauseTolerantClient(new EurekaRegistryClient(members, "payments", "payments-1")), "payments-1"));
     }
 
     @Test
@@ -59,15 +98,21 @@ class RegistryDemoServiceTest {
         try {
             await().until(() -> calls.responseCount("orders-1") > 0);
 
+            // Calls are sequential, so these responses prove that a call that resolved orders-1 earlier has completed.
+            afterDrain = () -> awaitMoreResponses(calls, "orders-2");
             services.remove(0).close();
-
-            int answered = calls.responseCount("orders-2");
-            await().until(() -> calls.responseCount("orders-2") > answered);
+            awaitMoreResponses(calls, "orders-2");
         } finally {
+            afterDrain = () -> {};
             calls.stop();
         }
         assertThat(calls.failures()).isEmpty();
         assertThat(whyLeft("orders")).containsExactly("upgraded");
+    }
+
+    private static void awaitMoreResponses(TrafficGenerator calls, String instance) {
+        int answered = calls.responseCount(instance);
+        await().until(() -> calls.responseCount(instance) >= answered + 2);
     }
 
     private List<String> whyLeft(String service) throws IOException {

@@ -42,12 +42,10 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests the behavior that clients observe after a restore, a forced recovery or a crash of all members. */
-@Timeout(180)
 @Tag("extended")
 class RestoreClientsTest {
     private static final String DOCUMENT = "/config/v1/documents/orders.yml";

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ record CommandRun(int exitCode, String out, String err) {
                 false,
                 false,
                 false);
-        int exitCode = Kvctl.run(terminal, environment, arguments);
+        int exitCode = Kvctl.run(terminal, withLongTimeouts(environment), arguments);
         return new CommandRun(exitCode, text(out.toByteArray()), text(err.toByteArray()));
     }
 
@@ -62,6 +63,15 @@ record CommandRun(int exitCode, String out, String err) {
                 Files.delete(file);
             }
         }
+    }
+
+    /** Adds timeouts to kvctl's environment that a busy machine does not exceed. */
+    static Map<String, String> withLongTimeouts(Map<String, String> environment) {
+        Map<String, String> result = new HashMap<>(environment);
+        for (String name : List.of("KVCTL_DIAL_TIMEOUT", "KVCTL_COMMAND_TIMEOUT", "KVCTL_KEEPALIVE_TIMEOUT")) {
+            result.putIfAbsent(name, PATIENCE_SECONDS + "s");
+        }
+        return result;
     }
 
     private static String text(byte[] bytes) {

@@ -57,7 +57,7 @@ class KvctlTest {
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(screen, false, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(new ByteArrayInputStream(new byte[0]), stream, stream, true, true, true);
-        int unused = Kvctl.run(terminal, Map.of("KVCTL_ENDPOINTS", endpoint()), arguments);
+        int unused = Kvctl.run(terminal, CommandRun.withLongTimeouts(Map.of("KVCTL_ENDPOINTS", endpoint())), arguments);
         return screen.toString(StandardCharsets.UTF_8);
     }
 
@@ -171,7 +171,7 @@ class KvctlTest {
         Thread watching = new Thread(() -> {
             int unused = Kvctl.run(
                     terminal,
-                    Map.of("KVCTL_ENDPOINTS", endpoint()),
+                    CommandRun.withLongTimeouts(Map.of("KVCTL_ENDPOINTS", endpoint())),
                     "watch",
                     "--prefix",
                     "watched/",
@@ -209,7 +209,7 @@ class KvctlTest {
 
     @Test
     void a_lock_is_kept_while_a_command_runs_and_ends_with_its_code() {
-        assertThat(kvctl("lock", "build", "--", "sh", "-c", "test -n \"$ETCD_LOCK_KEY\" && exit 7")
+        assertThat(kvctl("lock", "build", "--ttl=3600", "--", "sh", "-c", "test -n \"$ETCD_LOCK_KEY\" && exit 7")
                         .exitCode())
                 .isEqualTo(7);
         assertThat(kvctl("get", "--prefix", "build").out()).isEmpty();

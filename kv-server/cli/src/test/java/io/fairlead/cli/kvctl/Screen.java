@@ -27,7 +27,8 @@ public record Screen(int port) {
         PrintStream out = new PrintStream(shown, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
                 new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out, out, isSeen, isSeen, false);
-        int exitCode = Kvctl.run(terminal, Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + port), arguments);
+        int exitCode = Kvctl.run(
+                terminal, CommandRun.withLongTimeouts(Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + port)), arguments);
         return new Shown(exitCode, shown.toString(StandardCharsets.UTF_8));
     }
 }

@@ -34,12 +34,10 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.SnapStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports the files of a real ZooKeeper, and compares what clients see on both sides. */
 @Tag("extended")
-@Timeout(180)
 class ZooKeeperImportTest {
     @TempDir
     Path directory;

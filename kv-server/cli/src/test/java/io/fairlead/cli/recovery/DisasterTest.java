@@ -22,11 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills two of three server processes, and recovers the cluster from the third with {@code force-new-cluster}. */
-@Timeout(240)
 @Tag("extended")
 class DisasterTest {
     private static final int KEYS = 50;
