@@ -7,18 +7,21 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds ports for members, which come and go. They lie below those that systems give to outgoing connections: one of these
- * could take the place of a member that is down.
+ * Finds free ports for members. The ports are below the ephemeral range, so that an outgoing connection cannot take the
+ * port of a member that is down.
  */
 public final class FreePort {
-    private static final int FIRST = 15_000;
-    private static final int COUNT = 17_000;
+    private static final int COUNT = 1_000;
+
+    /** The first port of this test JVM's own range. All ranges end before 15,000, where the server tests' begin. */
+    private static final int FIRST = 11_000 + Integer.getInteger("fork", 0) % 4 * COUNT;
+
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 
     private FreePort() {}
 
-    /** A port on which nobody listens, and none that was given before. */
+    /** Returns a free port. No port is returned twice until the whole range has been used. */
     public static int next() {
         for (int tries = 0; tries < COUNT; tries++) {
             int port = FIRST + NEXT.getAndIncrement() % COUNT;
@@ -33,7 +36,7 @@ public final class FreePort {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
         } catch (IOException e) {
-            return false; // somebody listens there
+            return false; // The port is in use.
         }
     }
 }
