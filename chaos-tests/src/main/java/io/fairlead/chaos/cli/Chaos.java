@@ -3,12 +3,14 @@ package io.fairlead.chaos.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code chaos}: simulates clusters and looks for defects, there and in histories of others. */
+/**
+ * The entry point of {@code chaos}, which tests simulated and real clusters under faults and checks recorded histories.
+ */
 @Command(
         name = "chaos",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Simulates Fairlead clusters under faults and checks them.",
+        description = "Tests simulated and real Fairlead clusters under faults, and checks recorded histories.",
         subcommands = {Simulate.class, Explore.class, Speed.class, Cover.class, Check.class, Run.class, SelfTest.class})
 public final class Chaos {
     private Chaos() {}

@@ -20,7 +20,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code chaos check}: judges what clients saw, of whatever system. */
+/**
+ * The {@code chaos check} command, which checks a history of client calls, recorded from any system, against a
+ * consistency model.
+ */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
@@ -28,8 +31,8 @@ import picocli.CommandLine.Spec;
         description = "Checks a history recorded from any system. See docs/testing/histories.md for the format.",
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
-            "0:right: the history satisfies the model",
-            "1:wrong: the history violates the model",
+            "0:passed: the history satisfies the model",
+            "1:failed: the history violates the model",
             "2:invalid usage or invalid file format",
             "3:undecided: the check was aborted"
         })
@@ -68,20 +71,23 @@ final class Check implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         int status = 0;
         if (judged.verdict() instanceof Verdict.NotLinearizable wrong) {
-            out.println("wrong: " + wrong.explanation());
-            wrong.evidence().ifPresent(evidence -> out.println("page: " + write(wrong.explanation(), evidence)));
+            out.println("failed: " + wrong.explanation());
+            wrong.evidence().ifPresent(evidence -> out.println("report: " + write(wrong.explanation(), evidence)));
             status = WRONG;
         } else if (judged.verdict() instanceof Verdict.Unknown unknown) {
             out.println("undecided: " + unknown.reason());
             status = UNDECIDED;
         } else {
-            out.printf("right: %,d calls%n", judged.calls());
+            out.printf("passed: %,d calls%n", judged.calls());
         }
         out.flush();
         return status;
     }
 
-    /** A search remembers what it tried; if that is too much, others are no better off with a stack trace. */
+    /**
+     * Checks the history. The search caches visited states and can run out of memory, which is reported as an undecided
+     * result instead of a stack trace.
+     */
     private HistoryModel.Judged judge(BufferedReader lines) throws IOException {
         try {
             return model.judge(lines);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code chaos coverage}: what of the library seeds reach. */
+/** The {@code chaos coverage} command, which reports the lines and branches of the library that simulations execute. */
 @Command(
         name = "coverage",
         mixinStandardHelpOptions = true,
@@ -29,7 +29,7 @@ final class Cover implements Callable<Integer> {
     private static final List<String> PACKAGES =
             List.of("io/fairlead/raft/core", "io/fairlead/raft/runtime", "io/fairlead/raft/storage");
 
-    /** Seen from the classes of this module, which {@code bin/chaos} runs in the work tree. */
+    /** The library's source directory, relative to this module's class directory in the work tree. */
     private static final String SOURCES = "../../../raft-core/src/main/java";
 
     @Spec
@@ -96,6 +96,6 @@ final class Cover implements Callable<Integer> {
 
     private void failed(long seed, String what) {
         failures++;
-        System.out.println("seed " + seed + " fails: " + what);
+        System.out.println("seed " + seed + " failed: " + what);
     }
 }

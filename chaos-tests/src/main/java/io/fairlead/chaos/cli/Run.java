@@ -33,7 +33,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code chaos run}: breaks a real cluster. */
+/**
+ * The {@code chaos run} command, which injects faults into a cluster of real server processes and checks the results.
+ */
 @Command(
         name = "run",
         mixinStandardHelpOptions = true,
@@ -140,7 +142,7 @@ final class Run implements Callable<Integer> {
                     + " replaces it with the current build.")
     private @Nullable Path from;
 
-    /** Servers that speak etcd's language. */
+    /** The server products that can be tested. All of them implement the etcd API. */
     private enum Target {
         FAIRLEAD,
         ETCD;
@@ -151,7 +153,7 @@ final class Run implements Callable<Integer> {
         }
     }
 
-    /** Reads {@code 90s}, {@code 5m} and {@code 2h30m}. */
+    /** Parses durations such as {@code 90s}, {@code 5m} and {@code 2h30m}. */
     private static final class TimeConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String value) {
@@ -198,7 +200,7 @@ final class Run implements Callable<Integer> {
         Report report = new Experiment(plan, running, byName).run();
         String summary = ExperimentSummary.of(report);
         out.print(summary);
-        out.println("page       " + write(chosen, new ExperimentPage(what + "\n" + summary, report).html()));
+        out.println("report     " + write(chosen, new ExperimentPage(what + "\n" + summary, report).html()));
         if (!report.isRight()) {
             out.println("data dir   " + report.directory());
         }

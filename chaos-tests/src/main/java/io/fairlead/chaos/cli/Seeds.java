@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which seeds a command runs, and what may be drawn from them: options that several commands have. */
+/**
+ * Command-line options, shared by several commands, that select the seeds to run and restrict the scenarios generated
+ * from them.
+ */
 final class Seeds {
     @Option(
             names = "--seeds",
@@ -56,9 +59,9 @@ final class Seeds {
     private long first;
 
     /**
-     * Takes the options as they are now, and draws what was not given.
+     * Validates the options, and picks a random first seed if none was given.
      *
-     * @throws IllegalArgumentException in one line if an option is wrong
+     * @throws IllegalArgumentException with a one-line message if an option is invalid
      */
     void settle() {
         limits = limits();
@@ -70,7 +73,7 @@ final class Seeds {
         int min = 1;
         int max = 7;
         if (nodes != null && !nodes.matches("\\d(\\.\\.\\d)?")) {
-            throw new IllegalArgumentException("--nodes is a number or two, such as 3 or 3..5, not " + nodes);
+            throw new IllegalArgumentException("--nodes must be a number or a range, such as 3 or 3..5, not " + nodes);
         }
         if (nodes != null) {
             String[] ends = nodes.split("\\.\\.", 2);
@@ -95,7 +98,7 @@ final class Seeds {
         return first;
     }
 
-    /** Behind the last seed. */
+    /** Returns the exclusive end of the seed range. */
     long end() {
         return first + count;
     }
@@ -104,7 +107,7 @@ final class Seeds {
         return store;
     }
 
-    /** What a seed stands for; nothing if it is of a profile that is not wanted. */
+    /** Returns the scenario generated from a seed, or empty if {@code --profile} excludes it. */
     Optional<Scenario> scenario(long seed) {
         return Optional.of(store.scenario(seed, limits)).filter(drawn -> profile == null || drawn.profile() == profile);
     }

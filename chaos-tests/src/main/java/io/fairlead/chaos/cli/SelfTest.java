@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code chaos self-test}: would {@code chaos run} notice? */
+/** The {@code chaos self-test} command, which verifies that {@code chaos run} detects bugs injected into the server. */
 @Command(
         name = "self-test",
         mixinStandardHelpOptions = true,
@@ -78,7 +78,10 @@ final class SelfTest implements Callable<Integer> {
         return missed == 0 ? 0 : 1;
     }
 
-    /** Tries seeds until one finds it; answers what was wrong then, or why it cannot be looked for here. */
+    /**
+     * Tries seeds until a run detects the bug. Returns the failed check, or the reason why this machine cannot run the
+     * test, or empty if the bug was not detected.
+     */
     private static Optional<String> search(Bug bug, ProductionSources texts) throws Exception {
         Path classes = Files.createTempDirectory("fairlead-bug-");
         try {
@@ -99,7 +102,7 @@ final class SelfTest implements Callable<Integer> {
         }
     }
 
-    /** The bug's file says what to try: a workload, then nemeses. */
+    /** Creates the experiment that the bug's profile specifies: a workload name followed by nemesis names. */
     private static Experiment experiment(Bug bug, Program program, int seed) {
         String[] hunt = bug.profile().orElseThrow().split(" ", -1);
         Map<String, Nemesis> nemeses = new LinkedHashMap<>();

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code chaos simulate}: runs seeds and reports. */
+/** The {@code chaos simulate} command, which simulates one cluster per seed and reports failures. */
 @Command(
         name = "simulate",
         mixinStandardHelpOptions = true,
@@ -83,7 +83,7 @@ final class Simulate implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try {
             if (seeds.count() < 1 || maxFailures < 1 || (threads != null && threads < 1)) {
-                throw new IllegalArgumentException("--seeds, --threads and --max-failures are 1 or more");
+                throw new IllegalArgumentException("--seeds, --threads and --max-failures must be at least 1");
             }
             seeds.settle();
         } catch (IllegalArgumentException wrong) {
@@ -94,7 +94,7 @@ final class Simulate implements Callable<Integer> {
                 trace ? 1 : threads != null ? threads : Runtime.getRuntime().availableProcessors();
         System.out.printf("seeds %d to %d on %d threads%n", seeds.first(), seeds.end() - 1, workers);
         Thread interrupted = new Thread(() -> tally.print(System.out), "tally");
-        Runtime.getRuntime().addShutdownHook(interrupted); // A run that is ended early says what it has done, too.
+        Runtime.getRuntime().addShutdownHook(interrupted); // Prints the totals even if the process is interrupted.
         List<Thread> running = new ArrayList<>();
         for (int i = 0; i < workers; i++) {
             Thread thread = new Thread(this::work, "simulate-" + i);
@@ -134,7 +134,7 @@ final class Simulate implements Callable<Integer> {
         FailureReport found = result.failure().orElseThrow();
         synchronized (tally) {
             System.out.println("=".repeat(100));
-            System.out.println("seed " + scenario.seed() + " fails: " + found.what());
+            System.out.println("seed " + scenario.seed() + " failed: " + found.what());
         }
         FailureReport shown = found;
         if (!noShrink && keep == null) {
@@ -144,16 +144,16 @@ final class Simulate implements Callable<Integer> {
             List<Fault> left = shrunk.scenario().plan().faults();
             synchronized (tally) {
                 System.out.printf(
-                        "of %d faults, these are enough (%d runs):%n",
+                        "of the %d faults, these reproduce the failure (shrunk in %d runs):%n",
                         scenario.plan().faults().size(), shrunk.runs());
                 left.forEach(fault -> System.out.println("  " + fault));
             }
         }
         synchronized (tally) {
             System.out.println(shown.text());
-            System.out.println("page: " + write(scenario.seed(), shown.page()));
-            System.out.println(
-                    "all faults: " + scenario.replay() + seeds.store().option());
+            System.out.println("report: " + write(scenario.seed(), shown.page()));
+            System.out.println("replay with all faults: " + scenario.replay()
+                    + seeds.store().option());
         }
     }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code chaos speed}: how fast one core simulates. */
+/** The {@code chaos speed} command, which measures the simulator's speed on one core. */
 @Command(
         name = "speed",
         mixinStandardHelpOptions = true,

@@ -7,7 +7,7 @@ import io.fairlead.chaos.kv.StoreSimulation;
 import io.fairlead.chaos.registry.RegistrySimulation;
 import io.fairlead.chaos.session.SessionSimulation;
 
-/** What simulated members replicate. */
+/** The state machines that a simulated cluster can replicate. */
 enum Store {
     MAP(""),
     KV(StoreSimulation.OPTION),
@@ -20,12 +20,12 @@ enum Store {
         this.option = option;
     }
 
-    /** What the command line is told to choose this, with a blank before it. */
+    /** Returns the command-line option that selects this state machine, with a leading space. */
     String option() {
         return option;
     }
 
-    /** What a seed stands for. */
+    /** Returns the scenario generated from a seed. */
     Scenario scenario(long seed, Scenario.Limits limits) {
         return this == REGISTRY ? RegistrySimulation.scenario(seed, limits) : Scenario.of(seed, limits);
     }

@@ -7,7 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Adds up what many runs did. <b>Threads:</b> any. */
+/** Accumulates the statistics of many simulation runs. Thread-safe. */
 final class Tally {
     private static final long PROGRESS_NANOS = 10_000_000_000L;
 

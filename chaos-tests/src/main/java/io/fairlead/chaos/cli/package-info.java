@@ -1,4 +1,4 @@
-/** The command line of the simulator: {@code chaos-tests/bin/chaos}. */
+/** The commands of the {@code chaos-tests/bin/chaos} tool. */
 @NullMarked
 package io.fairlead.chaos.cli;
 

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Judges accounts between which money is moved: whoever reads them all sees all the money, and no debts. */
+/**
+ * Checks a history of bank transfers: every read of all accounts must show the initial total and no negative balance.
+ */
 final class Accounts {
     static final Lines NOTATION =
             new Lines(Map.of("open", Set.of(), "transfer", Set.of("done"), "read", Set.of("value")));
@@ -17,17 +19,17 @@ final class Accounts {
     static Verdict check(List<Operation<JsonNode, JsonNode>> history) {
         List<Operation<JsonNode, JsonNode>> opened = Lines.answered(history, "open");
         if (opened.size() != 1) {
-            return new Verdict.Unknown("accounts are opened once, not " + opened.size() + " times");
+            return new Verdict.Unknown("accounts must be opened exactly once, not " + opened.size() + " times");
         }
         long money = sum(opened.get(0).input().path("value"));
         for (Operation<JsonNode, JsonNode> read : Lines.answered(history, "read")) {
             JsonNode balances = Lines.answer(read).path("value");
             if (sum(balances) != money) {
-                return Lines.wrong(read, "there is " + sum(balances) + " in all accounts, of " + money);
+                return Lines.wrong(read, "the balances add up to " + sum(balances) + " instead of " + money);
             }
             for (JsonNode balance : balances) {
                 if (balance.longValue() < 0) {
-                    return Lines.wrong(read, "an account has debts");
+                    return Lines.wrong(read, "an account has a negative balance");
                 }
             }
         }

@@ -11,23 +11,25 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Which transactions must come before which others, and why; there is an order exactly if there is no cycle. */
+/**
+ * A graph of ordering dependencies between transactions. A serial order exists if and only if the graph has no cycle.
+ */
 final class Dependencies {
     private static final int MAX_TRIES = 2_000;
 
-    /** Why one comes before the other. */
+    /** The reason why one transaction must precede another. */
     enum Kind {
-        /** The other one appended behind it. */
+        /** A write-write dependency: the later transaction appended after the earlier one. */
         WRITE,
-        /** The other one saw what it had appended. */
+        /** A write-read dependency: the later transaction read a value that the earlier one appended. */
         READ,
-        /** It did not see what the other one appended. */
+        /** A read-write anti-dependency: the earlier transaction did not see a value that the later one appended. */
         MISSED,
-        /** It had ended when the other one began. */
+        /** A real-time dependency: the earlier transaction completed before the later one began. */
         TIME
     }
 
-    /** {@code from} comes before {@code to}. */
+    /** A dependency that requires transaction {@code from} to precede transaction {@code to}. */
     record Edge(int from, int to, Kind kind, String why) {}
 
     /** The name of an anomaly, and the cycle that shows it. */
@@ -51,14 +53,14 @@ final class Dependencies {
         }
     }
 
-    /** All nodes, each behind those that must come before it; shorter if there is a cycle. */
+    /** Returns the nodes in topological order. The list is incomplete if the graph has a cycle. */
     List<Integer> order() {
         boolean[] all = new boolean[edges.size()];
         Arrays.fill(all, true);
         return peel(all, EnumSet.allOf(Kind.class), incoming, edges);
     }
 
-    /** Takes away nodes to which nothing leads any more, until there is none; answers them in that order. */
+    /** Repeatedly removes nodes without incoming edges (Kahn's algorithm), and returns them in the order of removal. */
     private static List<Integer> peel(boolean[] left, Set<Kind> kinds, List<List<Edge>> in, List<List<Edge>> out) {
         int[] leading = new int[left.length];
         Deque<Integer> free = new ArrayDeque<>();
@@ -87,8 +89,9 @@ final class Dependencies {
     }
 
     /**
-     * The worst anomaly, by Adya's names: a cycle of writes alone, then with reads, with one missed write, with several;
-     * and the same if it takes real time to close the cycle.
+     * Returns the most severe anomaly in Adya's classification, or null. Looks for cycles of write dependencies (G0),
+     * then with read dependencies (G1c), one anti-dependency (G-single) and several (G2), and then repeats the search
+     * with real-time dependencies.
      */
     @Nullable Anomaly anomaly() {
         for (boolean timed : new boolean[] {false, true}) {
@@ -109,7 +112,10 @@ final class Dependencies {
         return null;
     }
 
-    /** A short cycle that begins with an edge of one kind and goes on with others; null if none was found. */
+    /**
+     * Finds a short cycle whose first edge has a kind in {@code first} and whose other edges have kinds in
+     * {@code others}. Returns null if none is found.
+     */
     private @Nullable Anomaly named(String name, Set<Kind> first, Set<Kind> others) {
         Set<Kind> kinds = EnumSet.copyOf(first);
         kinds.addAll(others);

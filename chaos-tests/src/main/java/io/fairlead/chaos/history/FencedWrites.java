@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Judges who wrote what a lock protects, or who led. Each owner has a fence, which is greater than those of all before; and
- * once the next one has written, none of those before it does.
+ * Checks writes that are protected by a lock or an election. Each owner has a fencing token greater than those of all
+ * earlier owners. After an owner has written, no earlier owner may write.
  */
 final class FencedWrites {
     static final Lines NOTATION =
@@ -26,7 +26,7 @@ final class FencedWrites {
                     .sorted(Comparator.comparingLong(write -> number(write, "revision")))
                     .toList()) {
                 if (number(write, "fence") < fence) {
-                    return Lines.wrong(write, "the owner with fence " + fence + " had written before");
+                    return Lines.wrong(write, "a later owner with fencing token " + fence + " had already written");
                 }
                 fence = number(write, "fence");
             }
@@ -35,7 +35,7 @@ final class FencedWrites {
                     .sorted(Comparator.comparingLong(acquire -> number(acquire, "fence")))
                     .toList()) {
                 if (number(acquire, "fence") == acquired) {
-                    return Lines.wrong(acquire, "another owner has the same fence");
+                    return Lines.wrong(acquire, "another owner has the same fencing token");
                 }
                 acquired = number(acquire, "fence");
             }

@@ -13,9 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges sets to which values are added, each once, and from which none is taken. Who reads one sees all that was added
- * before, or read before, and nothing that nobody has added by then; and of two that read it one sees all that the other
- * does.
+ * Checks grow-only sets, to which each value is added once. A read must contain every value that was added or read
+ * before it began, and no value that had not been added when it ended. Of any two reads, one must contain the other.
  */
 final class GrowingSet {
     static final Lines NOTATION = new Lines(Map.of("add", Set.of(), "read", Set.of("value")));
@@ -44,7 +43,7 @@ final class GrowingSet {
             reads.add(new Read(call, values));
             for (JsonNode value : values) {
                 if (firstPossible.getOrDefault(value, Long.MAX_VALUE) > call.returnedAt()) {
-                    return Lines.wrong(call, "nobody had added " + value);
+                    return Lines.wrong(call, "no client had added " + value);
                 }
             }
         }
@@ -52,12 +51,12 @@ final class GrowingSet {
         return lost != null ? lost : unordered(reads);
     }
 
-    /** What was there before a read began must be in it. */
+    /** Returns a violation if a read lacks a value that was added before the read began, or else null. */
     private static @Nullable Verdict lost(List<Operation<JsonNode, JsonNode>> adds, List<Read> reads) {
         for (Read read : reads) {
             for (Operation<JsonNode, JsonNode> add : adds) {
                 if (add.returnedAt() < read.call.invokedAt() && !read.values.contains(value(add))) {
-                    return Lines.wrong(read.call, value(add) + " is missing, which was added before");
+                    return Lines.wrong(read.call, value(add) + " is missing, although it was added before the read");
                 }
             }
         }
@@ -72,10 +71,10 @@ final class GrowingSet {
         for (int i = 0; i < bySize.size(); i++) {
             Read read = bySize.get(i);
             if (i > 0 && !read.values.containsAll(bySize.get(i - 1).values)) {
-                return Lines.wrong(read.call, "something is missing that another one saw, who saw less");
+                return Lines.wrong(read.call, "two reads each contain a value that the other lacks");
             }
             if (latest > read.call.returnedAt()) {
-                return Lines.wrong(read.call, "there is more than somebody saw who began later");
+                return Lines.wrong(read.call, "a later read returned fewer values than this read");
             }
             latest = Math.max(latest, read.call.invokedAt());
         }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads a history: one JSON object per line, in the order in which things happened. A line of type {@code invoke} begins
- * a call, one of type {@code ok}, {@code fail} or {@code info} ends the call that its process has open. The format is
- * described in docs/testing/histories.md.
+ * Parses a history file, which has one JSON object per line in chronological order. A line of type {@code invoke}
+ * begins a call. A line of type {@code ok}, {@code fail} or {@code info} completes the pending call of its process. See
+ * docs/testing/histories.md.
  */
 final class HistoryFile<I, O> {
     private static final ObjectMapper JSON = new ObjectMapper()
@@ -41,9 +41,9 @@ final class HistoryFile<I, O> {
     }
 
     /**
-     * Reads all lines.
+     * Parses all lines of a history file.
      *
-     * @throws IllegalArgumentException naming the line that is wrong, and what is wrong with it
+     * @throws IllegalArgumentException with the line number and the reason if a line is invalid
      */
     static <I, O> List<Operation<I, O>> read(BufferedReader lines, Notation<I, O> notation) throws IOException {
         HistoryFile<I, O> file = new HistoryFile<>(notation);
@@ -66,14 +66,14 @@ final class HistoryFile<I, O> {
 
     private void add(JsonNode line) {
         if (!line.isObject()) {
-            throw new IllegalArgumentException("no JSON object");
+            throw new IllegalArgumentException("not a JSON object");
         }
         Type type = Notation.oneOf(Type.class, line, "type");
         long process = Notation.number(line, "process");
         tick(line);
         if (type == Type.INVOKE) {
             if (open.containsKey(process)) {
-                throw new IllegalArgumentException("process " + process + " has a call open already");
+                throw new IllegalArgumentException("process " + process + " already has a pending call");
             }
             I input = notation.input(line);
             open.put(process, new Open<>(input, history.invoke(process, input, now)));
@@ -81,7 +81,7 @@ final class HistoryFile<I, O> {
         }
         Open<I, O> ended = open.get(process);
         if (ended == null) {
-            throw new IllegalArgumentException("process " + process + " has no call open");
+            throw new IllegalArgumentException("process " + process + " has no pending call");
         }
         switch (type) {
             case OK -> ended.call().ok(notation.output(ended.input(), line), now);
@@ -91,11 +91,11 @@ final class HistoryFile<I, O> {
         open.remove(process);
     }
 
-    /** Without times, every line is an instant of its own. */
+    /** Advances the clock to the line's timestamp, or by one unit if the line has none. */
     private void tick(JsonNode line) {
         long time = line.has("time") ? Notation.number(line, "time") : now + 1;
         if (time < now) {
-            throw new IllegalArgumentException("its time is " + time + ", the line before was at " + now);
+            throw new IllegalArgumentException("time " + time + " is earlier than the previous line's time " + now);
         }
         now = time;
     }

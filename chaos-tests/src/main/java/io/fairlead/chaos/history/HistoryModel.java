@@ -13,13 +13,13 @@ import java.util.function.Function;
 public enum HistoryModel {
     /** Independent registers: read, write, compare-and-set. */
     REGISTER,
-    /** As {@link #REGISTER}, and texts can be appended to, and keys deleted. */
+    /** Registers that also support appending to a string and deleting a key. */
     MAP,
-    /** A store whose answers carry revisions, as etcd's do. */
+    /** A key-value store whose responses carry revisions, like etcd. */
     REVISIONS,
     /** Transactions on several lists, strictly serializable. */
     TRANSACTIONS,
-    /** Locks with one owner at a time, with or without fences. */
+    /** Locks with one owner at a time, with optional fencing tokens. */
     LOCK,
     /** Leases, or the instances of a registry, which live as long as they are renewed. */
     LEASES,
@@ -27,24 +27,24 @@ public enum HistoryModel {
     SETS,
     /** Accounts between which money is moved. */
     ACCOUNTS,
-    /** What a lock protects, or a leader says, with the fences of those who write. */
+    /** Writes by lock owners or elected leaders, each with the writer's fencing token. */
     FENCES,
-    /** Changes, and what watchers are told of them. */
+    /** Key changes and the events that watchers receive for them. */
     WATCHES;
 
     /**
-     * What became of a file.
+     * The result of checking a history file.
      *
-     * @param calls how many it has
+     * @param calls the number of calls in the file
      */
     public record Judged(int calls, Verdict verdict) {}
 
     /**
-     * Judges a history.
+     * Checks a history against this model.
      *
-     * @param lines the file, to its end; stays open
-     * @throws IllegalArgumentException if a line is not of the format, with its number
-     * @throws IOException if it cannot be read
+     * @param lines the history file, which is read to its end and left open
+     * @throws IllegalArgumentException with the line number if a line is invalid
+     * @throws IOException if the file cannot be read
      */
     public Judged judge(BufferedReader lines) throws IOException {
         return switch (this) {

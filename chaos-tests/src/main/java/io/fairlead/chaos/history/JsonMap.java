@@ -10,21 +10,21 @@ import org.jspecify.annotations.Nullable;
 
 /** A map whose values are JSON; a key that was never written, or was deleted, holds null. */
 final class JsonMap implements Model<JsonNode, JsonMap.Input, JsonNode>, Notation<JsonMap.Input, JsonNode> {
-    /** What can be asked. */
+    /** The operations of the map model. */
     enum Function {
-        /** Answers the value. */
+        /** Returns the key's value. */
         READ,
-        /** Sets the value. */
+        /** Sets the key's value. */
         WRITE,
-        /** Sets the value if it is {@code expected}, and answers whether it was. */
+        /** Sets the value if it equals {@code expected}, and returns whether it did. */
         CAS,
-        /** Puts a text behind the one that is there. */
+        /** Appends a string to the current value. */
         APPEND,
-        /** Makes the value null. */
+        /** Deletes the key, so that its value is null. */
         DELETE
     }
 
-    /** A call; what its function does not need is null. */
+    /** A request to the map. Arguments that the operation does not use are JSON null. */
     record Input(Function function, JsonNode key, JsonNode value, JsonNode expected) {
         @Override
         public String toString() {
@@ -43,9 +43,9 @@ final class JsonMap implements Model<JsonNode, JsonMap.Input, JsonNode>, Notatio
     private final boolean appendable;
 
     /**
-     * A map.
+     * Creates the model.
      *
-     * @param appendable if it can do more than registers can: append and delete
+     * @param appendable whether append and delete are allowed in addition to the register operations
      */
     JsonMap(boolean appendable) {
         this.appendable = appendable;
@@ -55,7 +55,8 @@ final class JsonMap implements Model<JsonNode, JsonMap.Input, JsonNode>, Notatio
     public Input input(JsonNode line) {
         Function function = Notation.oneOf(Function.class, line, "f");
         if (!appendable && (function == Function.APPEND || function == Function.DELETE)) {
-            throw new IllegalArgumentException("registers know no " + line.get("f") + "; the model \"map\" does");
+            throw new IllegalArgumentException(
+                    "the model \"register\" does not support " + line.get("f") + "; the model \"map\" does");
         }
         JsonNode none = NullNode.getInstance();
         JsonNode key = line.has("key") ? line.get("key") : none;

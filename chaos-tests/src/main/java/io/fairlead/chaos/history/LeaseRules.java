@@ -17,13 +17,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges whether leases live as long as they were promised to. A call takes effect at some time between its beginning and
- * its end, so everything has an earliest and a latest time; only what cannot be by any of them is wrong:
+ * Checks that leases expire neither too early nor too late. A call takes effect at an unknown time between its
+ * invocation and its response, so only results that are impossible for every such time are violations:
  *
  * <ul>
- *   <li>a lease is gone though it was renewed less than its time to live ago, and nobody revoked it;
- *   <li>one is seen that nobody granted, or that nobody can have renewed for longer than its time to live and its grace;
- *   <li>one is seen, or renewed, after it was revoked or gone, and nobody granted it again.
+ *   <li>A lease is missing although it was renewed less than one TTL ago and was not revoked.
+ *   <li>A lease exists although it was never granted, or was not renewed for longer than its TTL plus the grace period.
+ *   <li>A lease exists or is renewed after it was revoked or expired, without a new grant.
  * </ul>
  */
 final class LeaseRules {
@@ -61,13 +61,12 @@ final class LeaseRules {
             if (renews && alive != null && !gone) {
                 heard.add(call);
             }
-            if (gone) { // As a revoked one is, too.
+            if (gone) { // A successful revocation also reports the lease as gone.
                 ends.add(call);
             }
         }
     }
 
-    /** Judges a history. */
     static Verdict check(List<Operation<Input, Set<JsonNode>>> history) {
         List<Operation<Input, Set<JsonNode>>> byEnd = new ArrayList<>(history);
         byEnd.sort(Comparator.comparingLong(Operation::returnedAt));
@@ -122,21 +121,21 @@ final class LeaseRules {
         long renewed = heard.lastBegunOfEndedBefore(call.invokedAt());
         boolean revoked = revokes.lastEndOfBegunBy(call.returnedAt()) >= renewed;
         return renewed != Spans.NEVER && !revoked && call.returnedAt() < renewed + shortest
-                ? "is gone too soon: it was renewed at " + renewed + " or later"
+                ? "expired too early: it was renewed at " + renewed + " or later"
                 : null;
     }
 
     private @Nullable String judgeAlive(Operation<?, ?> call, Function function) {
         long granted = grants.lastEndOfBegunBy(call.returnedAt());
         if (granted == Spans.NEVER) {
-            return "is alive, but nobody granted it";
+            return "exists, but was never granted";
         }
         if (granted < ends.lastBegunOfEndedBefore(call.invokedAt())) {
-            return "is alive again, but nobody granted it again";
+            return "reappeared without a new grant";
         }
         long renewed = Math.min(call.returnedAt(), signs.lastEndOfBegunBy(call.returnedAt()));
         return function != Function.RENEW && call.invokedAt() - renewed > longest + grace
-                ? "is alive too long: it was renewed at " + renewed + " at the latest"
+                ? "did not expire in time: it was renewed at " + renewed + " at the latest"
                 : null;
     }
 }

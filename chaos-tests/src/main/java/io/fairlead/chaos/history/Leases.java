@@ -6,28 +6,28 @@ import io.fairlead.chaos.history.Leases.Input;
 import java.util.HashSet;
 import java.util.Set;
 
-/** How leases, and instances in a registry, are written in files: both live as long as somebody renews them. */
+/** The history file format for leases and registry instances, which both expire unless they are renewed. */
 final class Leases implements Notation<Input, Set<JsonNode>> {
-    /** What can be asked. */
+    /** The operations of the lease model. */
     enum Function {
-        /** Begins a lease, or registers an instance. */
+        /** Grants a lease, or registers an instance. */
         GRANT,
-        /** Lets it live for another time to live. */
+        /** Restarts the lease's TTL. */
         RENEW,
-        /** Ends it. */
+        /** Revokes a lease, or deregisters an instance. */
         REVOKE,
-        /** Asks whether one is alive. */
+        /** Returns whether a lease exists. */
         GET,
-        /** Asks which ones are alive. */
+        /** Lists the existing leases. */
         LIST
     }
 
     /**
-     * A call.
+     * A lease request.
      *
-     * @param lease null of JSON for {@link Function#LIST}
-     * @param ttl for {@link Function#GRANT}: how long it lives if nobody renews it, in the unit of the file's times
-     * @param grace for {@link Function#GRANT}: how much longer it may be seen; -1 if that is not limited
+     * @param lease the lease ID, or JSON null for {@link Function#LIST}
+     * @param ttl the TTL of a {@link Function#GRANT}, in the unit of the file's timestamps
+     * @param grace how long the granted lease may remain visible after its TTL, or -1 for no limit
      */
     record Input(Function function, JsonNode lease, long ttl, long grace) {
         @Override
@@ -53,12 +53,12 @@ final class Leases implements Notation<Input, Set<JsonNode>> {
         long ttl = Notation.number(line, "ttl");
         long grace = line.has("grace") ? Notation.number(line, "grace") : -1;
         if (ttl < 1 || ttl > Long.MAX_VALUE / 4 || grace > Long.MAX_VALUE / 4) {
-            throw new IllegalArgumentException("\"ttl\" is " + ttl + ", \"grace\" is " + grace);
+            throw new IllegalArgumentException("value out of range: \"ttl\" is " + ttl + ", \"grace\" is " + grace);
         }
         return new Input(function, lease, ttl, grace);
     }
 
-    /** Which leases were seen alive. */
+    /** Returns the leases that the response reports as existing. */
     @Override
     public Set<JsonNode> output(Input input, JsonNode line) {
         Notation.required(line, "time");
@@ -66,7 +66,7 @@ final class Leases implements Notation<Input, Set<JsonNode>> {
         if (input.function() == Function.LIST) {
             JsonNode listed = Notation.required(line, "alive");
             if (!listed.isArray()) {
-                throw new IllegalArgumentException("\"alive\" is no list: " + listed);
+                throw new IllegalArgumentException("\"alive\" is not a list: " + listed);
             }
             listed.forEach(alive::add);
         } else if (isAlive(input.function(), line)) {

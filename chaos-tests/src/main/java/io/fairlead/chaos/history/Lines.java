@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Calls as they stand in their lines, for rules that need no more of a model than a few members.
+ * A history format that keeps requests and responses as raw JSON, for checkers that read only a few fields.
  *
- * @param functions which calls there are; each with the members that its answer must have
+ * @param functions the allowed operations, each with the fields that its response must have
  */
 record Lines(Map<String, Set<String>> functions) implements Notation<JsonNode, JsonNode> {
     @Override
@@ -37,7 +37,7 @@ record Lines(Map<String, Set<String>> functions) implements Notation<JsonNode, J
         return input.path("f").asText();
     }
 
-    /** Calls of a function that were answered, in the order in which they began. */
+    /** Returns the successful calls of an operation, in invocation order. */
     static List<Operation<JsonNode, JsonNode>> answered(List<Operation<JsonNode, JsonNode>> history, String function) {
         return history.stream()
                 .filter(call ->
@@ -45,12 +45,12 @@ record Lines(Map<String, Set<String>> functions) implements Notation<JsonNode, J
                 .toList();
     }
 
-    /** The line that ended an answered call. */
+    /** Returns the response line of a successful call. */
     static JsonNode answer(Operation<JsonNode, JsonNode> call) {
         return Objects.requireNonNull(call.output());
     }
 
-    /** Calls of a function that may have had an effect. */
+    /** Returns the calls of an operation that succeeded or have an unknown outcome. */
     static List<Operation<JsonNode, JsonNode>> possible(List<Operation<JsonNode, JsonNode>> history, String function) {
         return history.stream()
                 .filter(call -> call.outcome() != Outcome.FAILED
@@ -58,7 +58,7 @@ record Lines(Map<String, Set<String>> functions) implements Notation<JsonNode, J
                 .toList();
     }
 
-    /** The calls about each key; those that name none are about one. */
+    /** Groups the calls by key. Calls without a key form one group. */
     static Map<JsonNode, List<Operation<JsonNode, JsonNode>>> byKey(List<Operation<JsonNode, JsonNode>> history) {
         Map<JsonNode, List<Operation<JsonNode, JsonNode>>> byKey = new LinkedHashMap<>();
         for (Operation<JsonNode, JsonNode> call : history) {

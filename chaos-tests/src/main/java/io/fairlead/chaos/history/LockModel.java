@@ -6,21 +6,19 @@ import io.fairlead.chaos.check.Model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks that one owner holds at a time. Whoever gets one may be told a number, the fence, that must be greater than all
- * before it: what the lock protects can refuse an owner that does not know yet that it has lost the lock.
+ * A model of exclusive locks. An acquisition may return a fencing token, which must be greater than all earlier tokens.
+ * The token lets a protected resource reject an owner that has lost the lock without knowing it.
  */
 final class LockModel
         implements Model<LockModel.State, LockModel.Input, LockModel.Answer>,
                 Notation<LockModel.Input, LockModel.Answer> {
-    /** What can be asked. */
+    /** The operations of the lock model. */
     enum Function {
-        /** Takes the lock. */
         ACQUIRE,
-        /** Gives it back. */
         RELEASE
     }
 
-    /** A call. */
+    /** A request to acquire or release a lock. */
     record Input(Function function, JsonNode key, JsonNode owner) {
         @Override
         public String toString() {
@@ -30,10 +28,10 @@ final class LockModel
     }
 
     /**
-     * An answer.
+     * The response to a lock request.
      *
-     * @param done false if the lock was held by somebody else
-     * @param fence 0 if none was told
+     * @param done false if another owner held the lock
+     * @param fence the fencing token, or 0 if the response has none
      */
     record Answer(boolean done, long fence) {
         @Override
@@ -43,10 +41,10 @@ final class LockModel
     }
 
     /**
-     * A lock.
+     * The state of one lock.
      *
-     * @param holder null of JSON if it is free
-     * @param fence the greatest that was told
+     * @param holder the owner, or JSON null if the lock is free
+     * @param fence the greatest fencing token returned so far
      */
     record State(JsonNode holder, long fence) {
         @Override

@@ -3,15 +3,18 @@ package io.fairlead.chaos.history;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 
-/** How a model's calls are written in a history file. What is wrong with a line is an {@link IllegalArgumentException}. */
+/**
+ * Parses a model's requests and responses from the lines of a history file. An invalid line causes an
+ * {@link IllegalArgumentException}.
+ */
 interface Notation<I, O> {
-    /** What a line of type {@code invoke} asks. */
+    /** Parses the request in a line of type {@code invoke}. */
     I input(JsonNode line);
 
-    /** What a line of type {@code ok} answers. */
+    /** Parses the response in a line of type {@code ok}. */
     O output(I input, JsonNode line);
 
-    /** A member that must be there. */
+    /** Returns a JSON field, or throws if it is missing. */
     static JsonNode required(JsonNode line, String name) {
         JsonNode value = line.get(name);
         if (value == null) {
@@ -20,16 +23,16 @@ interface Notation<I, O> {
         return value;
     }
 
-    /** A member that must be a whole number. */
+    /** Returns a JSON field that must be an integer. */
     static long number(JsonNode line, String name) {
         JsonNode value = required(line, name);
         if (!value.canConvertToLong() || !value.isIntegralNumber()) {
-            throw new IllegalArgumentException("\"" + name + "\" is no whole number: " + value);
+            throw new IllegalArgumentException("\"" + name + "\" is not an integer: " + value);
         }
         return value.longValue();
     }
 
-    /** A member that must be true or false. */
+    /** Returns a JSON field that must be a boolean. */
     static boolean flag(JsonNode line, String name) {
         JsonNode value = required(line, name);
         if (!value.isBoolean()) {
@@ -38,7 +41,7 @@ interface Notation<I, O> {
         return value.booleanValue();
     }
 
-    /** A member that must be one of some names, as the constant of that name. */
+    /** Returns the enum constant whose lower-case name is the value of a JSON field. */
     static <E extends Enum<E>> E oneOf(Class<E> type, JsonNode line, String name) {
         String text = required(line, name).asText();
         StringBuilder known = new StringBuilder();

@@ -21,9 +21,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a history of a {@link RevisionStore} in the time that it takes to sort it: right, if the order of the revisions
- * explains it; wrong, if answers contradict each other whatever happened to the calls without one. What is neither is left
- * to a search.
+ * Checks a history of a {@link RevisionStore}, usually in the time it takes to sort it. The history passes if revision
+ * order is a valid linearization. It fails if responses contradict each other regardless of the calls with unknown
+ * outcomes. Otherwise, the general linearizability search decides.
  */
 final class RevisionCheck {
     private static final RevisionStore STORE = new RevisionStore();
@@ -56,7 +56,7 @@ final class RevisionCheck {
         }));
     }
 
-    /** The calls in the order of their revisions; null if that does not explain them. */
+    /** Replays the calls in revision order. Returns null if that order is not a valid linearization. */
     private static @Nullable List<WrongHistory.Step> explain(List<Operation<Input, Answer>> history) {
         List<WrongHistory.Step> steps = new ArrayList<>();
         State state = STORE.initial();
@@ -80,7 +80,7 @@ final class RevisionCheck {
             last = Math.max(last, answer.revision());
             if (changes(call)) {
                 if (changes.put(answer.revision(), call.input()) != null) {
-                    return true; // One revision, two changes.
+                    return true; // Two writes returned the same revision.
                 }
                 changesOfKey
                         .computeIfAbsent(call.input().key(), key -> new TreeMap<>())
@@ -100,12 +100,12 @@ final class RevisionCheck {
         return call.input().function() != Function.GET && answer(call).done();
     }
 
-    /** Where a call stands among all: what sees a revision comes behind what made it. */
+    /** Returns a call's sort key in revision order. Reads of a revision sort after the write that created it. */
     private static long place(Operation<Input, Answer> call) {
         return 2 * answer(call).revision() + (changes(call) ? 0 : 1);
     }
 
-    /** Tells if a call began after another one had ended, and saw less. */
+    /** Returns whether a call observed an older revision than a call that had completed before it began. */
     private boolean goesBack() {
         List<Operation<Input, Answer>> byEnd = new ArrayList<>(answered);
         byEnd.sort(Comparator.comparingLong(Operation::returnedAt));
@@ -123,7 +123,7 @@ final class RevisionCheck {
         return false;
     }
 
-    /** Tells if a call found a version that had been replaced, or that nobody wrote. */
+    /** Returns whether a read returned a version that had been overwritten or was never written. */
     private boolean isBelied(Operation<Input, Answer> call) {
         Answer answer = answer(call);
         Version found = answer.found();

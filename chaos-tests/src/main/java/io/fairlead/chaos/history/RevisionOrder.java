@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the calls of a {@link RevisionStore} into the order of their revisions. A revision that no answer accounts for was
- * made by a call that was never answered: the one whose value was read of it, or, if nobody read it, the first one that no
- * answer speaks against. The order is a guess that needs a proof, but rarely a wrong one.
+ * Sorts the calls of a {@link RevisionStore} by revision. A revision that no write returned must come from a write with
+ * an unknown outcome. It is assigned to the write whose value was read at that revision, or else to the first write
+ * that no response contradicts. This heuristic is rarely wrong, but the caller must verify the order.
  */
 final class RevisionOrder {
     private static final Comparator<Placed> BY_REVISION = Comparator.comparingLong(Placed::revision)
@@ -48,7 +48,10 @@ final class RevisionOrder {
         unanswered.sort(Comparator.comparingLong(Operation::invokedAt));
     }
 
-    /** The calls as they may have taken effect; what was never answered and has no place comes last. */
+    /**
+     * Returns the calls in a likely order of execution. Writes with an unknown outcome and no assigned revision come
+     * last.
+     */
     static List<Operation<Input, Answer>> of(List<Operation<Input, Answer>> history) {
         RevisionOrder order = new RevisionOrder(history);
         order.placeWhatWasRead();
@@ -112,7 +115,10 @@ final class RevisionOrder {
         }
     }
 
-    /** If every call is contradicted, the one that is so last is taken: another one may come between. */
+    /**
+     * Assigns a revision to a write with an unknown outcome. If responses contradict every candidate, picks the one
+     * that is contradicted latest, because another write may still be placed in between.
+     */
     private @Nullable Placed takeOne(long revision) {
         JsonNode urgent = mostUrgent(revision);
         Operation<Input, Answer> best = null;
@@ -141,7 +147,7 @@ final class RevisionOrder {
         return taken;
     }
 
-    /** The key that was seen changed soonest, without an answer that tells of a change. */
+    /** Returns the key with the earliest observed change that no known write explains, or null. */
     private @Nullable JsonNode mostUrgent(long revision) {
         JsonNode urgent = null;
         long soonest = Long.MAX_VALUE;
@@ -171,8 +177,9 @@ final class RevisionOrder {
     }
 
     /**
-     * The first call that saw a key otherwise than it is if nothing but what is placed has changed it since it was
-     * {@code written}; null if there is none up to the next change.
+     * Returns the first call that contradicts the assumption that the key was last modified at revision
+     * {@code written}. Searches from {@code revision} to the key's next known write, and returns null if there is no
+     * such call.
      */
     private @Nullable Placed contradiction(JsonNode key, long written, long revision) {
         for (List<Placed> seen : byKey.getOrDefault(key, new TreeMap<>())

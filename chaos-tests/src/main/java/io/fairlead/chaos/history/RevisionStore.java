@@ -14,9 +14,9 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * A store that counts its changes, as etcd does: a new one is at revision 1, every change makes it the next one, and every
- * answer says at which revision it was given. Who knows the answers knows which change made which revision, so there is
- * next to nothing to search.
+ * A model of a key-value store with revisions, like etcd. A new store is at revision 1, each change increments the
+ * revision, and each response carries the current revision. The responses therefore reveal the order of the changes,
+ * and little search is needed.
  */
 final class RevisionStore
         implements Model<RevisionStore.State, RevisionStore.Input, RevisionStore.Answer>,
@@ -24,23 +24,26 @@ final class RevisionStore
     private final Map<Long, Change> known;
     private final long lastSeen;
 
-    /** What can be asked. */
+    /** The operations of the store model. */
     enum Function {
-        /** Answers the value and the revision that wrote it. */
+        /** Returns the key's value and its modification revision. */
         GET,
-        /** Sets the value. */
+        /** Sets the key's value. */
         PUT,
-        /** Removes the key, and answers whether it was there. */
+        /** Deletes the key, and returns whether it existed. */
         DELETE,
-        /** Sets the value if it was written at a certain revision, 0 for a key that is not there; answers whether it was. */
+        /**
+         * Sets the value if the key has the given modification revision (0 for a missing key), and returns whether it
+         * did.
+         */
         CAS
     }
 
     /**
-     * A call.
+     * A request to the store.
      *
-     * @param value what to write; null for what writes nothing
-     * @param modified for {@link Function#CAS}, the revision that must have written the value
+     * @param value the value to write, or JSON null if the operation has none
+     * @param modified the modification revision that a {@link Function#CAS} expects
      */
     record Input(Function function, JsonNode key, JsonNode value, long modified) {
         @Override
@@ -55,11 +58,11 @@ final class RevisionStore
     }
 
     /**
-     * An answer.
+     * A response from the store.
      *
-     * @param revision where the store was when the call had taken effect
-     * @param done if there was something to do
-     * @param found for {@link Function#GET}, what was there
+     * @param revision the store's revision after the call
+     * @param done false if a delete found no key or a comparison failed
+     * @param found the version that a {@link Function#GET} returned
      */
     record Answer(long revision, boolean done, Version found) {
         @Override
@@ -69,9 +72,9 @@ final class RevisionStore
     }
 
     /**
-     * A value of a key.
+     * One version of a key.
      *
-     * @param modified the revision that wrote it; 0 if the key is not there
+     * @param modified the modification revision, or 0 if the key does not exist
      */
     record Version(JsonNode value, long modified) {
         static final Version NONE = new Version(NullNode.getInstance(), 0);
@@ -82,16 +85,19 @@ final class RevisionStore
         }
     }
 
-    /** What a revision changed; the value is null if the key was removed. */
+    /** The key and value that a revision wrote. The value is JSON null for a deletion. */
     private record Change(JsonNode key, JsonNode value) {}
 
-    /** All that is there. */
+    /** The store's revision and contents. */
     record State(long revision, PMap<JsonNode, Version> content) {
         Version at(JsonNode key) {
             return content.getOrDefault(key, Version.NONE);
         }
 
-        /** States of one revision are nearly always the same one, and hashing them whole would cost more than that. */
+        /**
+         * Hashes only the revision. States with the same revision are almost always equal, so hashing the contents
+         * would cost more than the rare collisions.
+         */
         @Override
         public int hashCode() {
             return Long.hashCode(revision);
@@ -109,7 +115,7 @@ final class RevisionStore
         }
     }
 
-    /** A store of whose answers nothing is known. */
+    /** Creates a model that has no hints about which write created which revision. */
     RevisionStore() {
         this(Map.of(), Long.MAX_VALUE);
     }
@@ -119,7 +125,10 @@ final class RevisionStore
         this.lastSeen = lastSeen;
     }
 
-    /** Of two answers that contradict each other the earlier one counts, so that the later one is found to be wrong. */
+    /**
+     * Returns a model that knows from the history which write created each revision. If two responses conflict, the
+     * earlier one is trusted, so that the later one is reported as the violation.
+     */
     @Override
     public RevisionStore knowing(List<Operation<Input, Answer>> history) {
         List<Operation<Input, Answer>> byAnswer = new ArrayList<>(history);
@@ -167,7 +176,8 @@ final class RevisionStore
             return state;
         }
         if (revision > lastSeen) {
-            return null; // Nobody saw the store so late, so a change without an answer has no need to be there.
+            // No response observed a revision this high, so a write with an unknown outcome need not be placed here.
+            return null;
         }
         Change expected = known.get(revision);
         if (expected != null

@@ -23,12 +23,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges transactions that append to lists and read them: is there one order of all, each at one instant between its
- * beginning and its end? A list that was read tells in which order its values were appended (Kingsbury and Alvaro,
- * "Elle"), so it is known who must come before whom, and there is an order exactly if that has no cycle.
+ * Checks that list-append transactions are strictly serializable. A read of a list reveals the order of its appends
+ * (Kingsbury and Alvaro, "Elle"), which yields dependencies between transactions. The history is valid if the
+ * dependency graph has no cycle.
  */
 final class SerialOrder {
-    /** Somebody appended a value. */
+    /** Identifies the transaction that appended a value, and whether this was its last append to that list. */
     private record Append(int transaction, boolean last) {}
 
     private record Value(JsonNode key, JsonNode value) {}
@@ -52,7 +52,6 @@ final class SerialOrder {
         }
     }
 
-    /** Judges a history. */
     static Verdict check(List<Operation<Transaction, Transaction>> history) {
         SerialOrder order = new SerialOrder(history);
         String wrong = order.wrong();
@@ -71,7 +70,7 @@ final class SerialOrder {
             return null;
         }
         Anomaly anomaly = dependencies.anomaly();
-        return anomaly == null ? "a cycle among too many transactions to name it" : describe(anomaly);
+        return anomaly == null ? "a dependency cycle that is too large to classify" : describe(anomaly);
     }
 
     private @Nullable List<WrongHistory.Step> steps() {
@@ -88,7 +87,7 @@ final class SerialOrder {
         return steps;
     }
 
-    /** Tells if a transaction certainly took effect: it was answered, or somebody saw what it appended. */
+    /** Returns whether a transaction certainly committed: it succeeded, or a read returned a value that it appended. */
     private boolean counts(int transaction) {
         Operation<Transaction, Transaction> operation = transactions.get(transaction);
         if (operation.outcome() == Outcome.OK) {
@@ -103,7 +102,7 @@ final class SerialOrder {
         return false;
     }
 
-    // ----------------------------------------------------------------------------------- what can be seen at once
+    // Checks for anomalies that can be detected without the dependency graph.
 
     private void noteAppends() {
         for (int i = 0; i < transactions.size(); i++) {
@@ -143,7 +142,7 @@ final class SerialOrder {
         List<JsonNode> values = step.values();
         int others = values.size() - own.size();
         if (others < 0 || !values.subList(others, values.size()).equals(own)) {
-            wrong = "internal: a transaction does not see what it did itself: " + transactions.get(reader);
+            wrong = "internal: a transaction does not see its own appends: " + transactions.get(reader);
             return;
         }
         List<JsonNode> longest = lists.getOrDefault(step.key(), List.of());
@@ -162,7 +161,7 @@ final class SerialOrder {
         if (wrong == null && others > 0) {
             Append last = appends.get(new Value(step.key(), values.get(others - 1)));
             if (last != null && !last.last() && last.transaction() != reader) {
-                wrong = "G1b (intermediate read): " + transactions.get(reader) + "\nsaw half of "
+                wrong = "G1b (intermediate read): " + transactions.get(reader) + "\nsaw an intermediate state of "
                         + transactions.get(last.transaction());
             }
         }
@@ -172,14 +171,14 @@ final class SerialOrder {
         read.add(new Value(key, value));
         Append append = appends.get(new Value(key, value));
         if (append == null) {
-            wrong = "phantom: nobody appended " + value + ", which was read in " + key;
+            wrong = "phantom: no transaction appended " + value + ", which was read in " + key;
         } else if (transactions.get(append.transaction()).outcome() == Outcome.FAILED) {
-            wrong = "G1a (aborted read): " + value + " was read in " + key + ", but this failed: "
+            wrong = "G1a (aborted read): " + value + " was read in " + key + ", but its transaction failed: "
                     + transactions.get(append.transaction());
         }
     }
 
-    // ------------------------------------------------------------------------------------------- who comes first
+    // Construction of the dependency graph.
 
     private void connectLists() {
         Map<JsonNode, List<Integer>> unread = new HashMap<>();
@@ -234,13 +233,16 @@ final class SerialOrder {
         String why = switch (kind) {
             case WRITE -> "appended to " + key + " before";
             case READ -> "appended " + value + " to " + key + ", which was seen by";
-            case MISSED -> "read " + key + " without what was appended by";
-            case TIME -> "had ended before the beginning of";
+            case MISSED -> "read " + key + " without seeing the append of";
+            case TIME -> "completed before the start of";
         };
         dependencies.add(from, to, kind, why);
     }
 
-    /** Every end is a node behind the end before it, so that there are no more edges than calls. */
+    /**
+     * Adds the real-time dependencies. Each completion time becomes an auxiliary node that follows the previous one,
+     * which keeps the number of edges linear in the number of calls.
+     */
     private void connectTimes() {
         TreeMap<Long, Integer> ends = new TreeMap<>();
         int count = transactions.size();
@@ -270,7 +272,7 @@ final class SerialOrder {
     private String describe(Anomaly anomaly) {
         StringBuilder text = new StringBuilder(200);
         List<Edge> cycle = anomaly.cycle();
-        text.append(isLostUpdate(cycle) ? "lost update" : anomaly.name()).append(": a cycle\n");
+        text.append(isLostUpdate(cycle) ? "lost update" : anomaly.name()).append(": dependency cycle\n");
         int start = 0;
         while (cycle.get(start).from() >= transactions.size()) {
             start++;
@@ -280,14 +282,17 @@ final class SerialOrder {
             if (edge.from() < transactions.size()) {
                 text.append("  ").append(transactions.get(edge.from())).append('\n');
                 text.append("    ")
-                        .append(edge.kind() == Kind.TIME ? "had ended before the beginning of" : edge.why())
+                        .append(edge.kind() == Kind.TIME ? "completed before the start of" : edge.why())
                         .append('\n');
             }
         }
-        return text.append("  the first one again").toString();
+        return text.append("  the first transaction above").toString();
     }
 
-    /** Tells if two transactions read a list and append to it, and one of them did not see the other one. */
+    /**
+     * Returns whether the cycle consists of two transactions that both read and append to the same list, where one did
+     * not see the other's append.
+     */
     private boolean isLostUpdate(List<Edge> cycle) {
         if (cycle.size() != 2
                 || cycle.stream().noneMatch(edge -> edge.kind() == Kind.MISSED)

@@ -4,9 +4,11 @@ import io.fairlead.chaos.check.Operation;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The times of calls of one kind, for questions about which of them may have, or must have, taken effect by when. */
+/**
+ * The invocation and response times of a set of calls, indexed to find when the latest of them may have taken effect.
+ */
 final class Spans {
-    /** Stands for no call at all, before all times. */
+    /** The result if no call matches. It is less than every real timestamp. */
     static final long NEVER = Long.MIN_VALUE / 2;
 
     private final TreeMap<Long, Long> beginByEnd = new TreeMap<>();
@@ -19,21 +21,27 @@ final class Spans {
         summed = false;
     }
 
-    /** The latest beginning of a call that had ended before {@code time}: it took effect no earlier than that. */
+    /**
+     * Returns the latest invocation time among the calls that completed before {@code time}. That call took effect no
+     * earlier than the result.
+     */
     long lastBegunOfEndedBefore(long time) {
         sum();
         var last = beginByEnd.lowerEntry(time);
         return last == null ? NEVER : last.getValue();
     }
 
-    /** The latest end of a call that had begun by {@code time}: it may have taken effect up to then. */
+    /**
+     * Returns the latest response time among the calls invoked by {@code time}. None of them took effect after the
+     * result.
+     */
     long lastEndOfBegunBy(long time) {
         sum();
         var last = endByBegin.floorEntry(time);
         return last == null ? NEVER : last.getValue();
     }
 
-    /** Every entry holds the greatest value up to it, so that one look is enough. */
+    /** Replaces each value with the maximum of all values up to its key, so that a query needs only one lookup. */
     private void sum() {
         if (!summed) {
             summed = true;

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a transaction does, one thing after the other: it appends values to lists, and reads lists.
+ * A transaction that appends values to lists and reads lists.
  *
- * @param steps in their order
+ * @param steps the operations, in execution order
  */
 record Transaction(List<Step> steps) {
-    /** What a step does. */
+    /** The kinds of operation in a transaction. */
     enum Kind {
         /** Puts a value at the end of a list; no value is appended to a list twice. */
         APPEND,
@@ -20,9 +20,10 @@ record Transaction(List<Step> steps) {
     }
 
     /**
-     * A step.
+     * One operation of a transaction.
      *
-     * @param values for {@link Kind#APPEND} the one value, for {@link Kind#READ} what was read, nothing if that is not known
+     * @param values the single value of an {@link Kind#APPEND}, or the result of a {@link Kind#READ}, which is empty
+     *     while unknown
      */
     record Step(Kind kind, JsonNode key, List<JsonNode> values) {
         @Override
@@ -36,7 +37,7 @@ record Transaction(List<Step> steps) {
         return steps.stream().map(Step::toString).collect(Collectors.joining(" "));
     }
 
-    /** Transactions in files: as Elle has them, {@code [["append","x",1],["r","x",[1]]]}. */
+    /** Parses transactions in Elle's list-append format, such as {@code [["append","x",1],["r","x",[1]]]}. */
     static final class Lists implements Notation<Transaction, Transaction> {
         @Override
         public Transaction input(JsonNode line) {
@@ -55,7 +56,7 @@ record Transaction(List<Step> steps) {
                         && (asked.kind() == Kind.READ || asked.values().equals(done.values()));
             }
             if (!same) {
-                throw new IllegalArgumentException("the answer is not one to what was asked: " + input);
+                throw new IllegalArgumentException("the response does not match the request: " + input);
             }
             return output;
         }
@@ -64,12 +65,12 @@ record Transaction(List<Step> steps) {
             List<Step> parsed = new ArrayList<>();
             for (JsonNode step : steps) {
                 if (!step.isArray() || step.size() != 3) {
-                    throw new IllegalArgumentException("no [function, key, value]: " + step);
+                    throw new IllegalArgumentException("a step must be [function, key, value], not " + step);
                 }
                 parsed.add(parseStep(step, answered));
             }
             if (parsed.isEmpty()) {
-                throw new IllegalArgumentException("\"value\" is no list of steps: " + steps);
+                throw new IllegalArgumentException("\"value\" is not a list of steps: " + steps);
             }
             return new Transaction(parsed);
         }
@@ -81,10 +82,10 @@ record Transaction(List<Step> steps) {
                 return new Step(Kind.APPEND, step.get(1), List.of(value));
             }
             if (!function.equals("r")) {
-                throw new IllegalArgumentException("a step is \"append\" or \"r\", not " + step.get(0));
+                throw new IllegalArgumentException("a step must be \"append\" or \"r\", not " + step.get(0));
             }
             if (answered && !value.isArray() && !value.isNull()) {
-                throw new IllegalArgumentException("what was read is no list: " + step);
+                throw new IllegalArgumentException("the result of a read is not a list: " + step);
             }
             List<JsonNode> read = new ArrayList<>();
             if (answered) {

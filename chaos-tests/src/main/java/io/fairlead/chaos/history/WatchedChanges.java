@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges what watchers were told of changes, each of which has a revision of its own and a value that no other has: all of
- * them from the revision on that they named, in their order, each once; and what somebody has done, the same for all.
+ * Checks watch events, given that each put has a unique revision and value. A watcher must receive every change from
+ * its start revision exactly once and in order. Every event must match a put, and all watchers must agree on it.
  */
 final class WatchedChanges {
     static final Lines NOTATION = new Lines(Map.of("put", Set.of("revision"), "watch", Set.of("events")));
 
-    /** What is known of each revision, from whoever made the change and from all who were told of it. */
+    /** The value written at each revision, collected from put responses and watch events. */
     private final TreeMap<Long, JsonNode> changes = new TreeMap<>();
 
     private final Set<JsonNode> possible = new HashSet<>();
@@ -63,7 +63,7 @@ final class WatchedChanges {
                         ? List.of()
                         : List.copyOf(changes.subMap(from, true, last, true).keySet());
                 if (!told.equals(due)) {
-                    return Lines.wrong(watch, "told of the revisions " + told + ", not of " + due);
+                    return Lines.wrong(watch, "the watcher received the revisions " + told + " instead of " + due);
                 }
             }
         }
@@ -76,7 +76,8 @@ final class WatchedChanges {
             return Lines.wrong(call, "revision " + revision + " is both " + known + " and " + value);
         }
         if (!possible.contains(value) || (known == null && !seen.add(value))) {
-            return Lines.wrong(call, value + " was put " + (possible.contains(value) ? "once" : "by nobody"));
+            return Lines.wrong(
+                    call, value + (possible.contains(value) ? " appears at two revisions" : " was never put"));
         }
         return null;
     }

@@ -1,6 +1,6 @@
 /**
- * Histories in files, whoever recorded them: how they are written, and the models that they can be judged by. Values are
- * JSON. Immutable but for {@link io.fairlead.chaos.history.HistoryFile}, which belongs to the thread that reads.
+ * Parses history files, recorded from any system, and checks them against consistency models. Values are JSON. Classes
+ * are immutable, except for {@link io.fairlead.chaos.history.HistoryFile}, which is confined to the reading thread.
  */
 @NullMarked
 package io.fairlead.chaos.history;

@@ -4,21 +4,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A deliberate bug.
+ * A bug that is injected to verify that the tests detect it.
  *
- * @param id short and stable
- * @param what a sentence that a reader of the paper understands
- * @param breaks where the paper says otherwise
- * @param edits what is changed in the sources
- * @param profile the family of runs that is searched, if not all of them
+ * @param id a short, stable identifier
+ * @param what a one-sentence description in the terms of the Raft paper
+ * @param breaks the sections of the paper that the bug violates
+ * @param edits the source changes
+ * @param profile the kind of run in which to look for the bug, or empty for all kinds
  */
 public record Bug(String id, String what, String breaks, List<Edit> edits, Optional<String> profile) {
     /**
-     * One change.
+     * One replacement in the source code.
      *
-     * @param method in the body of this method, or constructor
-     * @param was what stands there, in any layout
-     * @param becomes what stands there instead
+     * @param method the method or constructor whose body is edited
+     * @param was the original code, matched regardless of whitespace
+     * @param becomes the replacement code
      */
     public record Edit(String method, String was, String becomes) {}
 

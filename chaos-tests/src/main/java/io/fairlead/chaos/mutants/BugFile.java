@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads bugs from a text file: {@code bug ID WHAT}, {@code breaks SECTIONS}, then for each edit {@code in METHOD} and its
- * lines as in a diff, {@code -} what was and {@code +} what becomes of it; {@code hunt PROFILE} says where to look,
- * {@code hunt SESSIONS} with which clients, {@code hunt DISASTERS} that a majority is lost. Lines that begin with {@code
- * #} are comments.
+ * Parses {@code .bugs} files. A bug starts with the lines {@code bug ID DESCRIPTION} and {@code breaks SECTIONS}. Each
+ * edit is a line {@code in METHOD}, followed by removed ({@code -}) and added ({@code +}) lines as in a diff. An
+ * optional line {@code hunt PROFILE} selects the simulation, for example {@code SESSIONS} for clients with sessions or
+ * {@code DISASTERS} for quorum loss. Lines that begin with {@code #} are comments.
  */
 public final class BugFile {
     private static final List<String> NAMES = List.of(
@@ -39,12 +39,12 @@ public final class BugFile {
 
     private BugFile() {}
 
-    /** Every bug of the library. */
+    /** Reads all injected bugs of the Raft library. */
     static List<Bug> readAll() {
         return read(NAMES);
     }
 
-    /** The bugs of these files, by their names without an ending. */
+    /** Reads the bugs in the given files, which are named without the {@code .bugs} extension. */
     public static List<Bug> read(List<String> names) {
         BugFile file = new BugFile();
         names.forEach(name -> file.add("/mutants/" + name + ".bugs"));
@@ -54,7 +54,7 @@ public final class BugFile {
     private void add(String resource) {
         try (InputStream in = BugFile.class.getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IllegalStateException("there is no " + resource);
+                throw new IllegalStateException("resource not found: " + resource);
             }
             new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(this::line);
         } catch (IOException e) {
@@ -81,7 +81,7 @@ public final class BugFile {
             case "-" -> was.append(rest).append('\n');
             case "+" -> becomes.append(rest).append('\n');
             case "", "#" -> {}
-            default -> throw new IllegalStateException("bug " + id + ": what is '" + line + "'?");
+            default -> throw new IllegalStateException("bug " + id + ": invalid line '" + line + "'");
         }
     }
 

@@ -13,15 +13,15 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Compiles sources with a bug in them for processes of their own, which find them first on their class path. */
+/** Compiles sources with an injected bug into a directory, which server processes put first on their class path. */
 public final class BuggyClasses {
     private BuggyClasses() {}
 
     /**
-     * Compiles against this JVM's class path.
+     * Compiles the sources against this JVM's class path.
      *
-     * @param sources by the names of their classes
-     * @param directory gets the classes
+     * @param sources the source text by class name
+     * @param directory the output directory
      */
     public static void compile(Map<String, String> sources, Path directory) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

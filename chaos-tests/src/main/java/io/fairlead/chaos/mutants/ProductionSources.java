@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Sources, and what becomes of them with a bug in them. The files themselves are never touched. */
+/** Holds production source files in memory and applies injected bugs to them. The files on disk are never modified. */
 public final class ProductionSources {
     private static final Path PACKAGES = Path.of("src/main/java");
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
@@ -24,12 +24,12 @@ public final class ProductionSources {
 
     private ProductionSources() {}
 
-    /** The library's, seen from another module. */
+    /** Reads the sources of raft-core. The working directory must be that of a sibling module. */
     static ProductionSources read() {
         return read(List.of(Path.of("../raft-core")));
     }
 
-    /** Those of these modules. */
+    /** Reads the main sources of the given modules. */
     public static ProductionSources read(List<Path> modules) {
         ProductionSources sources = new ProductionSources();
         for (Path module : modules) {
@@ -49,7 +49,7 @@ public final class ProductionSources {
         return name.endsWith(".java") && !name.endsWith("-info.java");
     }
 
-    /** The changed files, by the names of their classes. */
+    /** Applies a bug's edits, and returns the changed source text by class name. */
     public Map<String, String> with(Bug bug) {
         Map<Path, String> changed = new TreeMap<>(Comparator.comparing(Path::toString));
         for (Bug.Edit edit : bug.edits()) {
@@ -75,9 +75,9 @@ public final class ProductionSources {
         Pattern wanted = inAnyLayout(edit.was());
         texts.forEach((file, text) -> findIn(file, changed.getOrDefault(file, text), edit.method(), wanted, places));
         if (places.size() != 1) {
-            throw new AssertionError("bug " + bug.id() + " no longer fits the sources: in a method '" + edit.method()
-                    + "' there should be exactly one, but there are " + places.size() + " of:\n" + edit.was()
-                    + "Say the same bug in today's words, in its .bugs file.");
+            throw new AssertionError("bug " + bug.id() + " no longer matches the sources: method '" + edit.method()
+                    + "' must have exactly one occurrence, but has " + places.size() + " of:\n" + edit.was()
+                    + "Update the bug in its .bugs file to match the current code.");
         }
         return places.get(0);
     }

@@ -1,7 +1,7 @@
 /**
- * Tests of the tests: deliberate bugs, each a small change of a method's source, compiled for one run only. The simulator
- * must find those of the library, and experiments with real clusters those of the server. Immutable but for the readers of
- * files, which belong to one thread.
+ * Mutation testing with injected bugs. Each bug is a small edit of a method's source, compiled for one run only. The
+ * simulator must detect the library's bugs, and runs with real clusters the server's. Classes are immutable, except for
+ * the file parsers, which are confined to one thread.
  */
 @NullMarked
 package io.fairlead.chaos.mutants;

@@ -9,27 +9,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks all members for the hash of their keys and values at one revision: they hold the same, or one applies it wrong. */
+/** Checks that all members have the same data, by comparing the hashes of their keys and values at one revision. */
 final class Agreement {
     private static final long TIMEOUT_SECONDS = 30;
 
     private Agreement() {}
 
-    /** Asks the members, none of which may be down. */
+    /** Compares the members' hashes. All members must be running. */
     static Verdict check(Cluster cluster) throws ExecutionException, InterruptedException, TimeoutException {
         Map<String, Integer> hashes = new TreeMap<>();
         long revision = 0;
         for (Member member : cluster.members()) {
             try (Client client = Session.etcd(member).build()) {
-                // A linearizable read: from then on the member has that revision.
+                // A linearizable read guarantees that the member has applied the revision to hash.
                 long now = client.getKVClient()
                         .get(ByteSequence.from(new byte[] {'x'}))
                         .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .getHeader()
                         .getRevision();
                 if (now < revision) {
-                    return new Verdict.NotLinearizable(
-                            member + " is at revision " + now + ", though another one was at " + revision + " before");
+                    return new Verdict.NotLinearizable(member + " is at revision " + now
+                            + ", although another member had already reached " + revision);
                 }
                 revision = revision == 0 ? now : revision;
                 hashes.put(
@@ -42,6 +42,6 @@ final class Agreement {
         }
         return hashes.values().stream().distinct().count() == 1
                 ? new Verdict.Linearizable(hashes.size())
-                : new Verdict.NotLinearizable("at revision " + revision + " members differ: " + hashes);
+                : new Verdict.NotLinearizable("at revision " + revision + ", the members' hashes differ: " + hashes);
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Members on this machine, each a process that ends with this one. Any thread may use it. */
+/** A cluster of server processes on this machine, which are killed when this JVM exits. Thread-safe. */
 public final class Cluster implements AutoCloseable {
     /** The name and password of the administrator. */
     public static final String ROOT = "root";
@@ -32,9 +32,9 @@ public final class Cluster implements AutoCloseable {
     private final Thread atExit = new Thread(this::abandon, "end-of-members");
 
     /**
-     * A cluster that is not started yet.
+     * Creates the cluster without starting it.
      *
-     * @param directory for data and logs
+     * @param directory the directory for data and logs
      */
     Cluster(Path directory, Plan plan) throws IOException, InterruptedException {
         this.directory = directory;
@@ -53,7 +53,9 @@ public final class Cluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-    /** Gives each member a file system of its own, before it starts; answers why not if that cannot be. */
+    /**
+     * Gives each member its own file system before the first start. Returns the reason if this machine cannot do that.
+     */
     public Optional<String> useVolumes() throws IOException, InterruptedException {
         Optional<String> obstacle = Volume.obstacle();
         if (obstacle.isEmpty()) {
@@ -64,24 +66,27 @@ public final class Cluster implements AutoCloseable {
         return obstacle;
     }
 
-    /** Starts whoever is down. */
+    /** Starts every member that is not running. */
     public void startAll() throws IOException {
         for (Member member : members) {
             member.start();
         }
     }
 
-    /** All members, whatever became of them. */
+    /** Returns all members, including stopped ones. */
     public List<Member> members() {
         return members;
     }
 
-    /** What is between the members; empty if this system does not tell who connects to whom. */
+    /**
+     * Returns the network between the members, or empty if the operating system cannot identify the process that opened
+     * a connection.
+     */
     public Optional<Network> network() {
         return Optional.ofNullable(network);
     }
 
-    /** The members in an order by chance. */
+    /** Returns the members in random order. */
     public List<Member> shuffled(RandomGenerator random) {
         List<Member> all = new ArrayList<>(members);
         for (int i = all.size() - 1; i > 0; i--) {
@@ -90,22 +95,22 @@ public final class Cluster implements AutoCloseable {
         return all;
     }
 
-    /** The members that may lose what they had synced: a minority, and always the same one. */
+    /** Returns the fixed minority of members whose synced data a fault may destroy. */
     public List<Member> expendable() {
         return members.subList(0, (members.size() - 1) / 2);
     }
 
-    /** Tells if the members are programs in Java. */
+    /** Returns whether the members run on a JVM. */
     public boolean isOnJava() {
         return plan.program().isJava();
     }
 
-    /** The build that members are upgraded to; empty if they run it from the beginning. */
+    /** Returns the build to upgrade the members to, or empty if they already start with it. */
     public Optional<Program> upgrade() {
         return plan.program().equals(plan.upgrade()) ? Optional.empty() : Optional.of(plan.upgrade());
     }
 
-    /** Who leads, as far as the members know: the last one that was elected. */
+    /** Returns the member that claims to be the leader in the highest term, if any. */
     public Optional<Member> leader() throws InterruptedException {
         Optional<Member> leader = Optional.empty();
         long latest = 0;
@@ -122,7 +127,7 @@ public final class Cluster implements AutoCloseable {
         return leader;
     }
 
-    /** The latest term that a member knows. */
+    /** Returns the highest term that any member reports. */
     public long term() throws InterruptedException {
         long latest = 0;
         for (Member member : members) {
@@ -136,21 +141,22 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all members answer linearizable reads; those that had a reason to end are started.
+     * Waits until all members serve linearizable reads, restarting those that exited because of a fault.
      *
-     * @throws NotServingException after five minutes, which a busy machine may need, or if one of them has ended
+     * @throws NotServingException if a member exits unexpectedly, or is not ready after five minutes, which a busy
+     *     machine may need
      */
     public void awaitServing() throws InterruptedException {
         for (Member member : members) {
             Condition serves = () -> {
-                startWhoeverMightEnd(); // Not this one alone: it may be the others that it lacks.
+                startWhoeverMightEnd(); // Restart the other members too, because this one may need them for a quorum.
                 return member.isServing() || !member.isRunning();
             };
             if (!serves.holdsWithin(PATIENCE)) {
-                throw new NotServingException(member + " does not serve within " + PATIENCE.toSeconds() + " s");
+                throw new NotServingException(member + " did not become ready within " + PATIENCE.toSeconds() + " s");
             }
             if (!member.isRunning()) {
-                throw new NotServingException(member + " has ended by itself");
+                throw new NotServingException(member + " exited unexpectedly");
             }
         }
     }
@@ -161,7 +167,10 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Starts all but one whose disk or network has given them a reason to end: they may have done so a while later. */
+    /**
+     * Restarts the members other than {@code excluded} that have exited because of a fault. Such an exit can come after
+     * the fault is healed.
+     */
     public void startOthers(Member gone) throws IOException {
         for (Member member : members) {
             if (member != gone) {
@@ -170,16 +179,19 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Tells if a member has ended though nothing gave it a reason. */
+    /** Checks that no member has exited unless a fault caused it. */
     Verdict checkCollapses() {
         List<String> ended = members.stream()
                 .filter(member -> member.collapses() > 0)
-                .map(member -> member + " did, " + member.collapses() + " times")
+                .map(member -> member + " exited unexpectedly, count: " + member.collapses())
                 .toList();
         return ended.isEmpty() ? new Verdict.Linearizable(0) : new Verdict.NotLinearizable(String.join("; ", ended));
     }
 
-    /** Has whatever is asked of members in JSON asked as this user, whose password is his name; the empty name is nobody's. */
+    /**
+     * Authenticates later JSON gateway requests as the given user, whose password equals the name. An empty name sends
+     * no credentials.
+     */
     public void askAs(String name) {
         user = name;
         members.forEach(member -> member.gateway().askAs(name));
@@ -217,12 +229,15 @@ public final class Cluster implements AutoCloseable {
                         || network.link(other, one).isCut());
     }
 
-    /** As whom members are asked; empty if that is nobody. */
+    /** Returns the user that requests authenticate as, or an empty string if they send no credentials. */
     public String user() {
         return user;
     }
 
-    /** A member of a cluster of its own, beside this one: it is not among {@link #members()}, but ends with them. */
+    /**
+     * Creates a separate single-member cluster. Its member is not in {@link #members()}, but is killed when this
+     * cluster closes.
+     */
     public Member aside(String name) {
         Member member = new Member(name, directory, plan.program(), tls);
         member.belongsTo(member + "=" + member.peerUrl());
@@ -231,9 +246,9 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Asks the members for something in JSON over HTTP, one after the other, until one of them does it.
+     * Posts a JSON request to each member in turn until one succeeds.
      *
-     * @throws IOException if none does, with the last answer
+     * @throws IOException the last failure, if no member succeeds
      */
     public JsonNode ask(String path, String body) throws IOException, InterruptedException {
         IOException last = new IOException("there are no members");
@@ -247,7 +262,7 @@ public final class Cluster implements AutoCloseable {
         throw last;
     }
 
-    /** This process ends in the middle of everything: nobody will ask for what there is. */
+    /** Kills the members and deletes their data when the JVM exits during a run. */
     private void abandon() {
         retireAll();
         try {
@@ -257,7 +272,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Ends all, even if one of them makes trouble. */
+    /** Kills all members permanently, and continues if the cleanup of one fails. */
     private void retireAll() {
         for (Member member : Stream.concat(members.stream(), asides.stream()).toList()) {
             try {
@@ -279,8 +294,8 @@ public final class Cluster implements AutoCloseable {
         try {
             var unused = Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {
-            // Somebody has interrupted this process, which ends when the hook is done. What fails until then is no
-            // finding.
+            // The JVM is shutting down. Block until it exits, so that failures caused by the shutdown hook are not
+            // reported as bugs.
             LockSupport.parkNanos(Long.MAX_VALUE);
         }
     }

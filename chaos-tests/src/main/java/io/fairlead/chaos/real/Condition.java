@@ -3,16 +3,16 @@ package io.fairlead.chaos.real;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Something that a cluster may need time for. */
+/** A condition on a cluster that can be polled until it becomes true. */
 @FunctionalInterface
 public interface Condition {
-    /** How often it is looked at, in milliseconds. */
+    /** The polling interval, in milliseconds. */
     long POLL_MILLIS = 50;
 
-    /** Tells if it holds; an exception means that nobody can tell yet. */
+    /** Returns whether the condition is true. While polling, an {@link IOException} counts as false. */
     boolean holds() throws IOException, InterruptedException;
 
-    /** Waits until it holds, and tells if it did in time. */
+    /** Polls the condition, and returns whether it became true before the timeout. */
     default boolean holdsWithin(Duration time) throws InterruptedException {
         long deadline = System.nanoTime() + time.toNanos();
         while (!holdsNow()) {

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Directories that are done with. */
+/** Deletes directory trees. */
 public final class Directories {
     private Directories() {}
 
-    /** Deletes it and all that is in it, if it is there. */
+    /** Deletes a directory recursively, if it exists. */
     public static void delete(Path directory) throws IOException {
         if (Files.exists(directory)) {
             try (Stream<Path> files = Files.walk(directory)) {

@@ -16,15 +16,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
-/** Clients at work, a cluster that breaks and is healed, and a judgement. */
+/** One chaos test run: starts a cluster, injects and heals faults under client load, and checks the results. */
 public final class Experiment {
-    /** What clients do before the first fault; without it nobody could say what the fault has changed. */
+    /** The number of calls that must succeed before the first fault, as a baseline for the effect of faults. */
     private static final int CALLS_BEFORE = 200;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration MIN_SLICE = Duration.ofMillis(100);
     private static final int MAX_SLICES = 600;
+    private static final long MAJORITY_PROBE_MILLIS = 100;
 
     private final Plan plan;
     private final Map<String, Workload> workloads;
@@ -35,9 +37,9 @@ public final class Experiment {
     private final CountDownLatch end = new CountDownLatch(1);
 
     /**
-     * An experiment that has not begun.
+     * Creates an experiment with one workload.
      *
-     * @param nemeses by their names
+     * @param nemeses the fault injectors by name
      */
     public Experiment(Plan plan, Workload workload, Map<String, Nemesis> nemeses) {
         this(plan, Map.of("history", workload), nemeses);
@@ -52,16 +54,16 @@ public final class Experiment {
     }
 
     /**
-     * Does it all.
+     * Runs the experiment. Failed checks are returned in the report.
      *
-     * @throws IllegalStateException if something was in the way; what is wrong with the cluster is in the report instead
+     * @throws IllegalStateException if the experiment itself could not be completed
      */
     public Report run() throws IOException {
         Path directory = Files.createTempDirectory("fairlead-chaos-");
         try {
             return run(directory);
         } catch (Exception e) {
-            throw new IllegalStateException("the experiment cannot go on; its data is in " + directory, e);
+            throw new IllegalStateException("the experiment was aborted; its data is in " + directory, e);
         }
     }
 
@@ -70,15 +72,9 @@ public final class Experiment {
         try (Cluster cluster = new Cluster(directory, plan)) {
             prepareNemeses(cluster);
             if (nemeses.isEmpty()) {
-                Verdict none = new Verdict.Unknown("none of these faults can be made here");
+                Verdict none = new Verdict.Unknown("this machine cannot inject any of the selected faults");
                 return new Report(
-                        newTimeline(),
-                        List.of(),
-                        skipped,
-                        0,
-                        Map.of("there is an experiment", none),
-                        List.of(),
-                        directory);
+                        newTimeline(), List.of(), skipped, 0, Map.of("fault injection", none), List.of(), directory);
             }
             workloads.values().forEach(workload -> workload.arrange(cluster));
             cluster.startAll();
@@ -122,13 +118,13 @@ public final class Experiment {
             for (Running each : all) {
                 each.workload.finish(session(cluster, each.journal, 0));
             }
-            verdicts.put("members hold the same", Agreement.check(cluster));
-            verdicts.put("nobody ends by itself", cluster.checkCollapses());
+            verdicts.put("all members have the same data", Agreement.check(cluster));
+            verdicts.put("no member exited unexpectedly", cluster.checkCollapses());
         }
         nemeses.values().forEach(nemesis -> verdicts.putAll(nemesis.verdicts()));
         List<String> figures = new ArrayList<>();
         for (Running each : all) {
-            verdicts.put(all.size() == 1 ? "clients saw what can be" : each.name, each.judge());
+            verdicts.put(all.size() == 1 ? each.workload.checkName() : each.name, each.judge());
             if (all.size() > 1) {
                 figures.add(String.format(
                         Locale.ROOT,
@@ -172,11 +168,16 @@ public final class Experiment {
                 }));
             }
         }
+        Future<?> monitor = threads.submit(() -> {
+            monitorMajority(cluster, timeline);
+            return true;
+        });
         try {
             timeline.awaitAnswers(CALLS_BEFORE, PATIENCE);
             misfortunes.strikeFor(plan.duration());
         } catch (NotServingException e) {
-            verdicts.put("the cluster recovers", new Verdict.NotLinearizable(String.valueOf(e.getMessage())));
+            verdicts.put(
+                    "the cluster recovers after faults", new Verdict.NotLinearizable(String.valueOf(e.getMessage())));
         } finally {
             end.countDown();
             threads.shutdown();
@@ -184,7 +185,18 @@ public final class Experiment {
         for (Future<?> client : clients) {
             client.get();
         }
+        monitor.get();
         return misfortunes.faults();
+    }
+
+    /** Records on the timeline when a majority of the members is up and connected, until the clients stop. */
+    private void monitorMajority(Cluster cluster, Timeline timeline) throws InterruptedException {
+        while (!end.await(MAJORITY_PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
+            long probeStart = timeline.now();
+            boolean hasMajority = cluster.hasMajorityUp();
+            // A probe can wait for a timeout. A member was down from the probe's start, or up by its end.
+            timeline.recordMajority(hasMajority ? timeline.now() : probeStart, hasMajority);
+        }
     }
 
     private Session session(Cluster cluster, Journal journal, int number) {

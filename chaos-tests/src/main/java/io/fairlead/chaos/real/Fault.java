@@ -1,11 +1,11 @@
 package io.fairlead.chaos.real;
 
 /**
- * Something that was done to a cluster, and undone. Times are those of the {@link Timeline}.
+ * A fault that was injected and healed. Times are nanoseconds on the {@link Timeline}.
  *
- * @param nemesis who did it
- * @param what was done to whom
- * @param struck when it began
- * @param healed when it was undone
+ * @param nemesis the name of the nemesis that injected it
+ * @param what a description of the fault and the affected members
+ * @param struck the time of injection
+ * @param healed the time at which it was healed
  */
 public record Fault(String nemesis, String what, long struck, long healed) {}

@@ -31,15 +31,15 @@ final class FaultScheduler {
         this.timeline = timeline;
     }
 
-    /** What was done and undone so far. */
+    /** Returns the faults that have been injected and healed so far. */
     List<Fault> faults() {
         return List.copyOf(faults);
     }
 
     /**
-     * Goes on for this long; then everything is healed.
+     * Injects faults for the given duration, and returns when all are healed.
      *
-     * @throws IllegalStateException if the cluster does not recover
+     * @throws NotServingException if the cluster does not recover
      */
     void strikeFor(Duration duration) throws Exception {
         long end = timeline.now() + duration.toNanos();

@@ -12,7 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Asks a member in JSON over HTTP. Any thread may use it. */
+/** A client for one member's JSON gateway and HTTP endpoints. Thread-safe. */
 public final class Gateway {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -57,19 +57,22 @@ public final class Gateway {
         }
     }
 
-    /** Asks as this user from now on, whose password is his name; the empty name is nobody's. */
+    /**
+     * Authenticates later requests as the given user, whose password equals the name. An empty name sends no
+     * credentials.
+     */
     public void askAs(String name) {
         user = name;
         token = "";
     }
 
     /**
-     * Posts a request.
+     * Posts a JSON request.
      *
-     * @param path of the method, such as {@code /v3/kv/range}
-     * @param body JSON
-     * @return the answer
-     * @throws IOException if there is none in two seconds, or if it is an error
+     * @param path the method's path, such as {@code /v3/kv/range}
+     * @param body the JSON request body
+     * @return the parsed response
+     * @throws IOException if the response is an error or does not arrive within two seconds
      */
     public JsonNode post(String path, String body) throws IOException, InterruptedException {
         var unused = token();
@@ -80,7 +83,9 @@ public final class Gateway {
         return read(path, request(path).POST(BodyPublishers.ofString(body)));
     }
 
-    /** Reads a page, such as {@code /health}, under the same conditions. */
+    /**
+     * Sends a GET request to an endpoint such as {@code /health}, with the same timeout and errors as {@link #post}.
+     */
     public JsonNode get(String path) throws IOException, InterruptedException {
         return read(path, request(path));
     }
@@ -95,7 +100,7 @@ public final class Gateway {
         HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
         checkToken(response);
         if (response.statusCode() != 200) {
-            throw new IOException(path + " is answered with " + response.statusCode() + ": " + response.body());
+            throw new IOException(path + " returned status " + response.statusCode() + ": " + response.body());
         }
         return JSON.readTree(response.body());
     }

@@ -13,10 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What all clients of an experiment asked and were answered, as a file that {@code chaos check} reads; docs/testing/histories.md
- * has its format.
+ * Records the requests and responses of a workload's clients in a history file for {@code chaos check}. See
+ * docs/testing/histories.md for the format.
  *
- * <p><b>Threads:</b> any. Lines are written in the order of their times, which come from one clock.
+ * <p>Thread-safe. All timestamps come from one clock, and lines are written in timestamp order.
  */
 public final class Journal implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -35,10 +35,10 @@ public final class Journal implements AutoCloseable {
         this.timeline = timeline;
     }
 
-    /** A call that was begun by a process. */
+    /** A call that has been invoked and has not completed yet. */
     record Open(long process, long began) {}
 
-    /** A number for somebody who has no call open. */
+    /** Allocates a new logical process ID for the history. */
     synchronized long newProcess() {
         return ++processes;
     }
@@ -91,7 +91,7 @@ public final class Journal implements AutoCloseable {
         lines.newLine();
     }
 
-    /** Judges everything that was written. */
+    /** Checks the recorded history against a model. */
     public synchronized Verdict judge(HistoryModel model) throws IOException {
         lines.flush();
         try (BufferedReader reader = Files.newBufferedReader(file)) {

@@ -7,9 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The way from one member to another. What is sent while it is cut waits and arrives later, as TCP would send it again.
- *
- * <p><b>Threads:</b> any.
+ * A one-way network link between two members. Data sent while the link is cut is delivered after it is restored, as
+ * with TCP retransmission. Thread-safe.
  */
 public final class Link {
     private static final int RETRANSMISSION_MILLIS = 200;
@@ -22,7 +21,7 @@ public final class Link {
 
     Link() {}
 
-    /** Lets nothing pass. */
+    /** Blocks all traffic on this link. */
     public synchronized void cut() {
         cut = true;
     }
@@ -32,11 +31,11 @@ public final class Link {
     }
 
     /**
-     * Makes whatever passes late.
+     * Adds latency and packet loss to this link.
      *
-     * @param delay for all, in milliseconds
-     * @param jitter up to so many milliseconds more, each time anew
-     * @param loss how many per cent of the packets are lost, so that TCP repeats them after 200 ms
+     * @param delay the fixed delay, in milliseconds
+     * @param jitter the maximum random extra delay per packet, in milliseconds
+     * @param loss the percentage of packets that are lost and retransmitted after 200 ms
      */
     public synchronized void slow(int delay, int jitter, int loss) {
         delayMillis = delay;
@@ -44,7 +43,7 @@ public final class Link {
         lossPercent = loss;
     }
 
-    /** Breaks all connections; what they had under way is lost. */
+    /** Resets all connections on this link, which loses their in-flight data. */
     public void reset() throws IOException {
         for (Socket connection : connections) {
             connection.setSoLinger(true, 0);
@@ -52,7 +51,7 @@ public final class Link {
         }
     }
 
-    /** Undoes {@link #cut}. */
+    /** Unblocks the traffic that {@link #cut} blocked. */
     public synchronized void join() {
         cut = false;
         notifyAll();
@@ -66,7 +65,7 @@ public final class Link {
         connections.remove(connection);
     }
 
-    /** Waits as long as a packet is under way. */
+    /** Blocks while the link is cut, and then for the simulated delay of one packet. */
     void pass() throws InterruptedException {
         long millis;
         synchronized (this) {

@@ -14,10 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member as a process of its own. What is done to it can be done in any state: who is down stays down when it is
- * killed.
- *
- * <p><b>Threads:</b> any.
+ * Controls the server process of one member. Operations are allowed in any state; for example, killing a stopped member
+ * does nothing. Thread-safe.
  */
 public final class Member {
     private static final long STOP_SECONDS = 30;
@@ -54,12 +52,11 @@ public final class Member {
         this.program = program;
     }
 
-    /** What the cluster calls it. */
     public String name() {
         return name;
     }
 
-    /** Where its clients reach it. */
+    /** Returns the URL on which the member serves clients. */
     public String clientUrl() {
         return url(clientPort);
     }
@@ -68,12 +65,12 @@ public final class Member {
         return (tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + port;
     }
 
-    /** The certificate of its ports; empty if they do not use TLS. */
+    /** Returns the member's TLS certificate, or empty if TLS is disabled. */
     public Optional<Tls> tls() {
         return tls;
     }
 
-    /** Has it serve clients of ZooKeeper from its next start on, and answers where. */
+    /** Enables the ZooKeeper port from the member's next start, and returns its address. */
     public synchronized String serveZooKeeper() {
         if (zooKeeperPort == 0) {
             zooKeeperPort = FreePort.next();
@@ -82,7 +79,7 @@ public final class Member {
         return "127.0.0.1:" + zooKeeperPort;
     }
 
-    /** Turns self-preservation off from its next start on. */
+    /** Disables the registry's self-preservation from the member's next start. */
     public synchronized void disableSelfPreservation() {
         String option = "--registry-self-preservation=false";
         if (!options.contains(option)) {
@@ -90,55 +87,55 @@ public final class Member {
         }
     }
 
-    /** Where its peers look for it. */
+    /** Returns the URL that the member advertises to its peers. */
     public synchronized String peerUrl() {
         return url(advertisedPort);
     }
 
-    /** Where it listens for its peers. */
+    /** Returns the port on which the member listens for peers. */
     int peerPort() {
         return peerPort;
     }
 
-    /** Says that its peers do not find it where it listens. */
+    /** Advertises a different peer port, such as that of a proxy, instead of the listening port. */
     synchronized void advertise(int port) {
         advertisedPort = port;
     }
 
-    /** Where it keeps its data. */
+    /** Returns the member's data directory. */
     public Path data() {
         return disk.resolve("data");
     }
 
-    /** What it prints. */
+    /** Returns the file that receives the process's output. */
     public Path log() {
         return log;
     }
 
-    /** Its methods as JSON over HTTP. */
+    /** Returns a client for the member's JSON gateway. */
     public Gateway gateway() {
         return gateway;
     }
 
-    /** Says what it runs from its next start on. */
+    /** Sets the program that the member runs from its next start. */
     public synchronized void runs(Program other) {
         program = other;
     }
 
-    /** Says what its environment has from its next start on. */
+    /** Replaces the additional environment variables for the member's next starts. */
     public synchronized void hasEnvironment(Map<String, String> variables) {
         environment.clear();
         environment.putAll(variables);
     }
 
-    /** Gives it a file system of its own, before its first start. */
+    /** Gives the member its own file system. Must be called before the first start. */
     public synchronized void useVolume() throws IOException, InterruptedException {
         if (volume == null) {
             volume = Volume.create(disk.resolveSibling(name + ".ext4"), disk);
         }
     }
 
-    /** Its own file system. */
+    /** Returns the file system that {@link #useVolume} created. */
     public synchronized Volume volume() {
         if (volume == null) {
             throw new IllegalStateException(name + " has no volume");
@@ -146,22 +143,22 @@ public final class Member {
         return volume;
     }
 
-    /** Loses its data. It must not run. */
+    /** Deletes the data directory. The member must be stopped. */
     public void wipe() throws IOException {
         Directories.delete(data());
     }
 
-    /** Says with which members it founds a cluster, in etcd's notation. */
+    /** Sets the value of {@code --initial-cluster}. */
     synchronized void belongsTo(String founders) {
         initialCluster = founders;
     }
 
-    /** Says that it joins its cluster when it starts without data. */
+    /** Makes the member join the existing cluster when it starts without data. */
     public synchronized void joins() {
         joins = true;
     }
 
-    /** Starts it, unless it runs. */
+    /** Starts the process unless it is already running. */
     public synchronized void start() throws IOException {
         if (isRunning() || retired) {
             return;
@@ -187,7 +184,7 @@ public final class Member {
         process = builder.start();
     }
 
-    /** Starts it if it has ended, and had a reason to. That may be a while after the reason is gone. */
+    /** Restarts the process if it has exited because of a fault. The exit can come after the fault is healed. */
     synchronized void startIfItMightEnd() throws IOException {
         if (mayEnd) {
             start();
@@ -199,39 +196,39 @@ public final class Member {
         mayEnd = true;
     }
 
-    /** Says that it is right for it to end by itself, until its next start. */
+    /** Marks an exit of the current process as expected, so that it does not fail the run. */
     public synchronized void mayEnd() {
         mayEnd = true;
     }
 
-    /** Says whether its files are damaged: then it is right for it to refuse each start, whoever starts it. */
+    /** Sets whether the member's files are corrupt. While they are, every failed start counts as expected. */
     public synchronized void setDamaged(boolean damaged) {
         isDamaged = damaged;
     }
 
-    /** How often it was found to have ended by itself, though nothing gave it a reason. */
+    /** Returns how often the process exited without an injected fault as the cause. */
     synchronized int collapses() {
         return collapses;
     }
 
-    /** Tells if there is a process, be it paused. */
+    /** Returns whether the process is alive, even if it is paused. */
     public boolean isRunning() {
         Process last = process;
         return last != null && last.isAlive();
     }
 
-    /** The number of its process, be it the last one; 0 before its first start. */
+    /** Returns the ID of the current or most recent process, or 0 before the first start. */
     public long pid() {
         Process last = process;
         return last == null ? 0 : last.pid();
     }
 
-    /** Tells if it can answer. */
+    /** Returns whether the process is alive and not paused. */
     public synchronized boolean isAwake() {
         return isRunning() && !paused;
     }
 
-    /** Ends it without a warning (SIGKILL). */
+    /** Kills the process with SIGKILL. */
     public synchronized void kill() throws InterruptedException {
         noteCollapse();
         Process last = process;
@@ -240,7 +237,7 @@ public final class Member {
         }
     }
 
-    /** Asks it to end (SIGTERM); after half a minute it has no choice. */
+    /** Stops the process with SIGTERM, and kills it if it has not exited after 30 seconds. */
     public synchronized void stop() throws IOException, InterruptedException {
         resume();
         Process last = process;
@@ -252,7 +249,7 @@ public final class Member {
         kill();
     }
 
-    /** Stops its clock and everything else (SIGSTOP). */
+    /** Suspends the process with SIGSTOP. */
     public synchronized void pause() throws IOException, InterruptedException {
         if (isAwake()) {
             signal("STOP");
@@ -260,7 +257,7 @@ public final class Member {
         }
     }
 
-    /** Lets it go on as if no time had passed. */
+    /** Resumes a suspended process with SIGCONT. */
     public synchronized void resume() throws IOException, InterruptedException {
         if (isRunning() && paused) {
             signal("CONT");
@@ -272,7 +269,7 @@ public final class Member {
         Shell.run("kill", "-" + signal, Long.toString(pid()));
     }
 
-    /** Ends it for good. */
+    /** Kills the process, prevents further starts, and unmounts the member's volume. */
     synchronized void retire() throws IOException, InterruptedException {
         retired = true;
         kill();
@@ -282,7 +279,7 @@ public final class Member {
         }
     }
 
-    /** Whether it runs, has finished starting, and has a disk that it can write to. It may lack a leader. */
+    /** Returns whether the member responds to HTTP requests and its disk is not full. It need not have a leader. */
     boolean isUp() throws InterruptedException {
         Volume own;
         synchronized (this) {
@@ -299,7 +296,10 @@ public final class Member {
         }
     }
 
-    /** Tells if it answers linearizable reads: that is what etcd and all builds of ours call healthy. */
+    /**
+     * Returns whether {@code /health} succeeds, which in etcd and in all Fairlead releases requires a linearizable
+     * read.
+     */
     public boolean isServing() throws InterruptedException {
         try {
             gateway().get("/health");
@@ -309,7 +309,7 @@ public final class Member {
         }
     }
 
-    /** What it says of itself; nothing if it does not answer. */
+    /** Returns the member's status response, or a missing node if the member does not respond. */
     public JsonNode status() throws InterruptedException {
         try {
             return isAwake() ? gateway().post("/v3/maintenance/status", "{}") : MissingNode.getInstance();

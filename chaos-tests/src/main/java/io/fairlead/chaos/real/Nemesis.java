@@ -5,34 +5,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Does one kind of harm to a cluster, and undoes it. One object serves one experiment. */
+/** Injects one kind of fault into a cluster, and heals it. Each experiment uses its own instance. */
 public interface Nemesis {
     /**
-     * Gives members what this harm needs. None of them has been started yet.
+     * Configures the members for this fault, before any of them starts.
      *
-     * @return why it cannot be done here, in words for a report; empty if it can
+     * @return the reason why this machine cannot inject the fault, or empty if it can
      */
     default Optional<String> prepare(Cluster cluster) throws Exception {
         return Optional.empty();
     }
 
-    /** Tells if it takes a majority to {@link #heal}; then others are healed before. */
+    /** Returns whether {@link #heal} needs a working majority. If so, concurrent faults are healed first. */
     default boolean needsMajority() {
         return false;
     }
 
     /**
-     * Does it.
+     * Injects the fault.
      *
-     * @param random decides whatever there is to decide, so that a seed repeats it
-     * @return what was done to whom, such as "kills n1, n3"
+     * @param random the source of all random choices, so that a seed reproduces the fault
+     * @return a description for the report, such as "kills n1, n3"
      */
     String strike(Cluster cluster, RandomGenerator random) throws Exception;
 
-    /** Undoes what the last {@link #strike} has done, whatever has become of the cluster since. */
+    /** Heals the fault that the last {@link #strike} caused. Must work in any state of the cluster. */
     void heal(Cluster cluster) throws Exception;
 
-    /** What it has judged itself, beside what clients see. */
+    /** Returns the results of checks that this nemesis made itself, by check name. */
     default Map<String, Verdict> verdicts() {
         return Map.of();
     }

@@ -9,10 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The network between members: whatever they send each other passes a {@link Link}. Clients are not in it, so that they
- * still reach who is cut off from its peers.
- *
- * <p><b>Threads:</b> any.
+ * Routes all traffic between members through a {@link Link} per direction. Client traffic bypasses it, so clients can
+ * still reach a member that is partitioned from its peers. Thread-safe.
  */
 public final class Network implements AutoCloseable {
     private record Ends(Member from, Member to) {}
@@ -22,7 +20,7 @@ public final class Network implements AutoCloseable {
 
     Network() {}
 
-    /** Makes a way to a member, and answers the port where its peers find it. */
+    /** Starts a proxy in front of a member's peer port, and returns the proxy's port. */
     int lead(Member to) throws IOException {
         Relay relay = new Relay(this, to);
         relays.put(to, relay);
@@ -42,12 +40,12 @@ public final class Network implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** The way from one member to another. */
+    /** Returns the one-way link between two members, creating it if necessary. */
     public synchronized Link link(Member from, Member to) {
         return links.computeIfAbsent(new Ends(from, to), ends -> new Link());
     }
 
-    /** Lets nothing pass from these to those. */
+    /** Blocks traffic from each member in {@code from} to each member in {@code to}. */
     public void cut(List<Member> from, List<Member> to) {
         for (Member sender : from) {
             for (Member receiver : to) {
@@ -56,7 +54,7 @@ public final class Network implements AutoCloseable {
         }
     }
 
-    /** All ways that anybody has asked for. */
+    /** Returns all links created so far. */
     public synchronized List<Link> links() {
         return List.copyOf(links.values());
     }

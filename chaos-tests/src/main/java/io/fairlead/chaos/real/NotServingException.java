@@ -1,6 +1,6 @@
 package io.fairlead.chaos.real;
 
-/** A cluster does not recover although nothing is in its way; the message says which member. */
+/** Thrown when a member does not recover after all faults are healed. The message names the member. */
 final class NotServingException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

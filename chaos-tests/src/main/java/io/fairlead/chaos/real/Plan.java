@@ -3,15 +3,15 @@ package io.fairlead.chaos.real;
 import java.time.Duration;
 
 /**
- * The size of an experiment.
+ * The parameters of an experiment.
  *
- * @param members how many there are at first
- * @param program what they run at first
- * @param upgrade what they are upgraded to; the same if there is nothing newer
- * @param clients how many call at once, in each workload
- * @param rate how many calls they make in a second, all together, if none has to wait
- * @param duration how long faults are made
- * @param seed decides what faults are made, and what clients ask
+ * @param members the initial number of members
+ * @param program the server that the members start with
+ * @param upgrade the server to upgrade to; equal to {@code program} if there is no upgrade
+ * @param clients the number of concurrent clients per workload
+ * @param rate the maximum number of calls per second of all clients together
+ * @param duration how long faults are injected
+ * @param seed the seed for faults and requests
  * @param isSecure whether TLS and authentication are enabled
  */
 public record Plan(

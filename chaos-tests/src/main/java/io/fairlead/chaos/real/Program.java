@@ -6,27 +6,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What members run; it takes etcd's options.
+ * The command that starts a server. The server must accept etcd's options.
  *
- * @param command the words before the options
+ * @param command the command line without the member's options
  */
 public record Program(List<String> command) {
     private static final String MAIN = "io.fairlead.server.Main";
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the command line. */
     public Program {
         command = List.copyOf(command);
     }
 
-    /** The server of this build: the one on this JVM's class path. */
+    /** Returns the command for the server on this JVM's class path. */
     public static Program ofThisBuild() {
         return java(System.getProperty("java.class.path"));
     }
 
     /**
-     * The server of another build.
+     * Returns the command for the server of another build.
      *
-     * @param classes a directory with its jars, or some of its classes; what is not there is taken from this build
+     * @param classes a directory with that build's jars or classes; missing classes are taken from this build
      */
     public static Program ofBuild(Path classes) {
         return java(String.join(
@@ -36,17 +36,17 @@ public record Program(List<String> command) {
                 System.getProperty("java.class.path")));
     }
 
-    /** An installed server, with its own JVM options. */
+    /** Returns the command for an installed server, which uses its own JVM options. */
     public static Program ofLauncher(Path launcher) {
         return new Program(List.of(launcher.toAbsolutePath().toString()));
     }
 
-    /** The etcd that is installed here. */
+    /** Returns the command for the etcd binary on the PATH. */
     public static Program etcd() {
         return new Program(List.of("etcd", "--logger", "zap"));
     }
 
-    /** The same program with more options. */
+    /** Returns a copy of this command with additional options. */
     public Program with(String... options) {
         List<String> longer = new ArrayList<>(command);
         longer.addAll(List.of(options));
@@ -61,7 +61,7 @@ public record Program(List<String> command) {
         return jvm(classPath).with(MAIN);
     }
 
-    /** A JVM that starts quickly. The caller adds the main class. */
+    /** Returns a {@code java} command that is tuned for fast startup. The caller adds the main class. */
     static Program jvm(String classPath) {
         return new Program(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -69,7 +69,7 @@ public record Program(List<String> command) {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", // a good part of each start
+                "-XX:-BytecodeVerificationRemote", // Verification slows startup considerably.
                 "-cp",
                 classPath));
     }

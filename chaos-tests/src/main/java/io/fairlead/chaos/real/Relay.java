@@ -8,7 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Optional;
 
-/** Stands before a member's port for peers, and carries what comes through the links. */
+/** A TCP proxy in front of a member's peer port, which applies the faults of each {@link Link} to the traffic. */
 final class Relay implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int BACKLOG = 128;
@@ -17,12 +17,12 @@ final class Relay implements AutoCloseable {
     private final Member member;
     private final ServerSocket server;
 
-    /** Does something in a thread of its own until a connection ends. */
+    /** A task that runs on its own thread until its socket is closed. */
     private interface Task {
         void run() throws IOException, InterruptedException;
     }
 
-    /** Listens from now on. */
+    /** Creates the proxy and binds its listening socket. */
     Relay(Network network, Member member) throws IOException {
         this.network = network;
         this.member = member;
@@ -48,7 +48,7 @@ final class Relay implements AutoCloseable {
                     try {
                         task.run();
                     } catch (IOException e) {
-                        // One of the ends is gone, as happens here.
+                        // One side closed the connection, which is expected under faults.
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
@@ -73,7 +73,9 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    /** Closes both ends when one is closed: members do not use connections that are half open. */
+    /**
+     * Copies data between two sockets, and closes both when either closes. Members do not use half-open connections.
+     */
     private static void carry(Socket from, Socket to, Link link) throws IOException, InterruptedException {
         to.setTcpNoDelay(true);
         link.add(to);

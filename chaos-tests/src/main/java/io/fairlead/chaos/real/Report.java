@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What became of an experiment.
+ * The results of an experiment.
  *
- * @param timeline of all calls
- * @param faults by time
- * @param skipped nemeses that cannot be had here, and why
- * @param elections how many terms began after the first leader was found
- * @param verdicts what was judged, and how
- * @param figures what the workloads measured, one line each
- * @param directory with history, logs and data; it is gone if everything was right
+ * @param timeline the statistics of all calls over time
+ * @param faults the injected faults, in chronological order
+ * @param skipped the nemeses that this machine cannot run, each with the reason
+ * @param elections the number of terms that began after the first leader was elected
+ * @param verdicts the result of each check, by name
+ * @param figures the workloads' measurements, one line each
+ * @param directory the directory with histories, logs and data, which is deleted if all checks passed
  */
 public record Report(
         Timeline timeline,
@@ -24,12 +24,12 @@ public record Report(
         Map<String, Verdict> verdicts,
         List<String> figures,
         Path directory) {
-    /** Tells if everything was judged, and found to be right. */
+    /** Returns whether every check passed. An undecided check has not passed. */
     public boolean isRight() {
         return verdicts.values().stream().allMatch(Verdict::isLinearizable);
     }
 
-    /** Tells if anything was found to be wrong. */
+    /** Returns whether any check failed. */
     public boolean isWrong() {
         return verdicts.values().stream().anyMatch(Verdict.NotLinearizable.class::isInstance);
     }

@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 
-/** What one client of a workload has: a member, chance, a pace, and somebody who writes down what it sees. */
+/**
+ * The context of one workload client. It assigns a member, provides randomness, paces the calls and records them in the
+ * history.
+ */
 public final class Session {
     private static final long TIMEOUT_MILLIS = 5_000;
     private static final long REST_AFTER_FAILURE_MILLIS = 50;
@@ -43,32 +46,34 @@ public final class Session {
         this.process = journal.newProcess();
     }
 
-    /** The cluster that breaks. */
+    /** Returns the cluster under test. */
     public Cluster cluster() {
         return cluster;
     }
 
-    /** Counts the clients from 0. */
+    /** Returns the zero-based index of this client. */
     public int number() {
         return number;
     }
 
-    /** The member that this client talks to, if it talks to one only. */
+    /** Returns the member that this client uses if it connects to only one. */
     public Member home() {
         return cluster.members().get(number % cluster.members().size());
     }
 
-    /** Decides whatever there is to decide. */
+    /** Returns this client's seeded random generator. */
     public RandomGenerator random() {
         return random;
     }
 
-    /** A jetcd client of {@link #home()}; the caller closes it. */
+    /** Creates a jetcd client for {@link #home()}. The caller must close it. */
     public Client connect() {
         return etcd(home()).build();
     }
 
-    /** A jetcd client of these members, to be completed; it repeats no call that may have had an effect. */
+    /**
+     * Returns a jetcd client builder for the given members. The client does not retry calls that may have taken effect.
+     */
     public static ClientBuilder etcd(Member... members) {
         String[] urls = new String[members.length];
         for (int i = 0; i < urls.length; i++) {
@@ -90,23 +95,23 @@ public final class Session {
         }
     }
 
-    /** Waits until it is time for the next call, and tells whether there should be one. */
+    /** Waits until the next call is due. Returns false if the experiment has ended. */
     public boolean goesOn() throws InterruptedException {
         return !end.await(pauseNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Waits for a time instead of the usual pause, and tells whether the experiment goes on. */
+    /** Waits for the given time instead of the usual request interval. Returns false if the experiment has ended. */
     public boolean goesOnAfter(Duration time) throws InterruptedException {
         return !end.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**
-     * Makes a call and writes down what becomes of it. One that fails or takes too long may have happened.
+     * Makes a call and records it in the history. A failure or timeout is recorded as an unknown outcome.
      *
-     * @param asked {@code f} and whatever the model wants to know beside it
-     * @param request sends it
-     * @param seen what the model wants to know of the answer
-     * @return the answer, if there was one
+     * @param asked the fields of the invocation, including the operation name {@code f}
+     * @param request sends the request
+     * @param seen extracts the fields to record from the response
+     * @return the response, or empty if the call failed or timed out
      */
     public <T> Optional<T> call(
             Map<String, ?> asked, Supplier<CompletableFuture<T>> request, Function<T, Map<String, ?>> seen)

@@ -8,27 +8,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Programs of the operating system. */
+/** Runs external programs. */
 public final class Shell {
     private Shell() {}
 
     /**
-     * Runs a program to its end.
+     * Runs a program and waits for it to exit.
      *
-     * @return what it printed
-     * @throws IOException if it fails, with what it printed
+     * @return the program's output
+     * @throws IOException with the output if the exit status is not 0
      */
     public static String run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException(String.join(" ", command) + " fails: " + output.strip());
+            throw new IOException(String.join(" ", command) + " failed: " + output.strip());
         }
         return output;
     }
 
-    /** Why these programs cannot be run by this user; empty if they can. */
+    /** Returns a message that names the first of the programs that is not installed, or empty if all are. */
     public static Optional<String> lacks(String... programs) {
         List<String> directories =
                 List.of((System.getenv("PATH") + File.pathSeparator + "/usr/sbin").split(File.pathSeparator, -1));

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds out which process a connection on this machine comes from. Linux tells it, in {@code /proc}. */
+/** Identifies the process that opened a local TCP connection, using Linux's {@code /proc}. */
 final class SocketOwner {
     private static final Path PROC = Path.of("/proc");
     private static final int LOCAL = 1;
@@ -22,12 +22,12 @@ final class SocketOwner {
         descriptor = "socket:[" + inode + "]";
     }
 
-    /** Tells if this system says it. */
+    /** Returns whether the required {@code /proc} files are readable. */
     static boolean isKnown() {
         return Files.isReadable(PROC.resolve("net/tcp")) && Files.isReadable(PROC.resolve("self/fd"));
     }
 
-    /** Who dialled this connection; empty if it was closed again. */
+    /** Looks up the client socket of an accepted connection. Returns empty if it has already been closed. */
     static Optional<SocketOwner> of(Socket accepted) throws IOException {
         for (String table : List.of("tcp", "tcp6")) {
             for (String line : Files.readAllLines(PROC.resolve("net").resolve(table))) {
@@ -40,12 +40,14 @@ final class SocketOwner {
         return Optional.empty();
     }
 
-    /** Addresses end with the port, in hexadecimal digits. */
+    /**
+     * Returns whether an address in {@code /proc/net/tcp}, which ends with the port in hexadecimal, has the given port.
+     */
     private static boolean isPort(String address, int port) {
         return address.endsWith(String.format(Locale.ROOT, ":%04X", port));
     }
 
-    /** Tells if it is this process. */
+    /** Returns whether the given process owns the socket. */
     boolean is(long pid) throws IOException {
         try (Stream<Path> descriptors =
                 Files.list(PROC.resolve(Long.toString(pid)).resolve("fd"))) {
@@ -57,7 +59,7 @@ final class SocketOwner {
         try {
             return Files.readSymbolicLink(open).toString().equals(descriptor);
         } catch (IOException e) {
-            return false; // closed in the meantime
+            return false; // The descriptor was closed after it was listed.
         }
     }
 }

@@ -3,49 +3,56 @@ package io.fairlead.chaos.real;
 import io.fairlead.chaos.check.Operation.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * How calls went over the time of an experiment, slice by slice. All times are nanoseconds since its beginning.
- *
- * <p><b>Threads:</b> any.
+ * Records call outcomes, latencies and outages over the course of an experiment, in time slices of equal length. Times
+ * are nanoseconds since the start. Thread-safe.
  */
 public final class Timeline {
-    /** Shorter ones are the pace of the clients. */
+    /** The minimum length of an outage. Shorter gaps between successes are normal pauses between requests. */
     private static final long GAP_NANOS = 20_000_000;
 
     private static final long MAX_MICROS = 60_000_000;
 
+    /** A period in which no call succeeded, from the last success before it to the first success after it. */
+    private record Gap(long from, long to) {}
+
     /**
-     * A time in which no call succeeded, though clients called.
+     * A period in which no call succeeded and the availability of a majority did not change.
      *
-     * @param from the last success before
-     * @param to the first one after
+     * @param from the start time
+     * @param to the end time
+     * @param hasMajority whether a majority of the members was up and connected. Without one, Raft cannot make progress,
+     *     so the outage is expected.
      */
-    public record Gap(long from, long to) {
-        /** How long it was. */
+    public record Outage(long from, long to, boolean hasMajority) {
+        /** Returns the duration of this outage. */
         public Duration length() {
             return Duration.ofNanos(to - from);
         }
     }
 
-    /** What happened in a slice of time. */
+    /** The outcomes and latencies of the calls that completed in one time slice. */
     public static final class Slice {
         private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
         private final Histogram micros = new Histogram(MAX_MICROS, 2);
 
         private Slice() {}
 
-        /** How many calls ended so. */
+        /** Returns the number of calls in this slice that had the given outcome. */
         public long count(Outcome outcome) {
             return outcomes.getOrDefault(outcome, 0L);
         }
 
-        /** How long successful calls took at this percentile, in microseconds; 0 if there were none. */
+        /** Returns a latency percentile of the successful calls in microseconds, or 0 if there were none. */
         public long micros(double percentile) {
             return micros.getValueAtPercentile(percentile);
         }
@@ -65,12 +72,15 @@ public final class Timeline {
     private final List<Gap> gaps = new ArrayList<>();
     private long lastSuccess = Long.MAX_VALUE;
 
-    /** Begins now; all slices are equally long. */
+    /** The times at which the majority was lost (false) or regained (true). */
+    private final NavigableMap<Long, Boolean> majorityChanges = new TreeMap<>();
+
+    /** Creates a timeline that starts now, with slices of the given length. */
     Timeline(Duration slice) {
         sliceNanos = slice.toNanos();
     }
 
-    /** The time. */
+    /** Returns the nanoseconds elapsed since the start of the timeline. */
     long now() {
         return System.nanoTime() - start;
     }
@@ -85,57 +95,87 @@ public final class Timeline {
             if (ended - lastSuccess > GAP_NANOS) {
                 gaps.add(new Gap(lastSuccess, ended));
             }
-            // Several journals report here, so the times can be slightly out of order.
+            // Several workloads record calls concurrently, so times can arrive slightly out of order.
             lastSuccess = lastSuccess == Long.MAX_VALUE ? ended : Math.max(lastSuccess, ended);
             notifyAll();
         }
     }
 
     /**
-     * Waits until so many calls have succeeded.
+     * Waits until {@code count} calls have succeeded.
      *
-     * @throws IllegalStateException if that takes longer than {@code patience}
+     * @throws IllegalStateException if the timeout expires first
      */
     synchronized void awaitAnswers(long count, Duration patience) throws InterruptedException {
         long deadline = now() + patience.toNanos();
         while (count(Outcome.OK) < count) {
             long left = deadline - now();
             if (left <= 0) {
-                throw new IllegalStateException("only " + count(Outcome.OK) + " calls were answered in " + patience
-                        + ", though nothing was broken yet");
+                throw new IllegalStateException("only " + count(Outcome.OK) + " calls succeeded within " + patience
+                        + ", before any fault was injected");
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
     }
 
-    /** The slices so far, by time. */
+    /** Returns the time slices so far, in chronological order. */
     public synchronized List<Slice> slices() {
         return List.copyOf(slices);
     }
 
-    /** How long each slice is. */
+    /** Returns the length of one time slice. */
     public Duration slice() {
         return Duration.ofNanos(sliceNanos);
     }
 
-    /** How many calls ended so. */
+    /** Returns the total number of calls that had the given outcome. */
     public synchronized long count(Outcome outcome) {
         return whole.count(outcome);
     }
 
-    /** How long successful calls took at this percentile, in microseconds. */
+    /** Returns a latency percentile of all successful calls, in microseconds. */
     public synchronized long micros(double percentile) {
         return whole.micros(percentile);
     }
 
-    /** The longest time without a success that began after {@code from} and before {@code to}, or was under way then. */
-    public synchronized Duration longestGap(long from, long to) {
-        Duration longest = Duration.ZERO;
+    /** Records whether a majority is available from the given time on. Times must not decrease. */
+    synchronized void recordMajority(long time, boolean hasMajority) {
+        if (hasMajority != hasMajorityAt(time)) {
+            majorityChanges.put(time, hasMajority);
+        }
+    }
+
+    private boolean hasMajorityAt(long time) {
+        Map.Entry<Long, Boolean> change = majorityChanges.floorEntry(time);
+        return change == null || change.getValue();
+    }
+
+    /**
+     * Returns the outages that overlap a fault, including the recovery after it was healed. An outage is split wherever
+     * the majority was lost or regained.
+     */
+    public synchronized List<Outage> outagesDuring(Fault fault) {
+        List<Outage> outages = new ArrayList<>();
         for (Gap gap : gaps) {
-            if (gap.to() > from && gap.from() < to && gap.length().compareTo(longest) > 0) {
-                longest = gap.length();
+            if (gap.to() > fault.struck() && gap.from() < fault.healed()) {
+                long from = gap.from();
+                for (long change :
+                        majorityChanges.subMap(from, false, gap.to(), false).keySet()) {
+                    outages.add(new Outage(from, change, hasMajorityAt(from)));
+                    from = change;
+                }
+                outages.add(new Outage(from, gap.to(), hasMajorityAt(from)));
             }
         }
-        return longest;
+        return outages;
+    }
+
+    /** Returns the length of a fault's longest outage with or without a majority, or zero if there was none. */
+    public Duration longestOutage(Fault fault, boolean hasMajority) {
+        return outagesDuring(fault).stream()
+                .filter(outage -> outage.hasMajority() == hasMajority)
+                .map(Outage::length)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
     }
 }

@@ -14,7 +14,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** A self-signed certificate for the loopback address, which all members of a cluster use and all clients trust. */
 public record Tls(Path certificate, Path key) {
-    /** Creates the files in a directory, with {@code openssl}. */
+    /** Generates the certificate and key in a directory, with {@code openssl}. */
     static Tls create(Path directory) throws IOException, InterruptedException {
         Tls tls = new Tls(directory.resolve("member.crt"), directory.resolve("member.key"));
         List<String> command = new ArrayList<>(List.of("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes"));

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A file system of its own for one member, in a file: it can lose power, and be full, without anybody else noticing. */
+/**
+ * A loop-mounted file system for one member, on which power loss and a full disk can be simulated without affecting the
+ * host.
+ */
 public final class Volume {
     private static final long BYTES = 2L << 30;
 
@@ -18,10 +21,10 @@ public final class Volume {
         this.mountPoint = mountPoint;
     }
 
-    /** Makes an empty one, and mounts it. */
+    /** Creates and mounts an empty volume. */
     static Volume create(Path image, Path mountPoint) throws IOException, InterruptedException {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-            file.setLength(BYTES); // It takes no more room than what is written.
+            file.setLength(BYTES); // The image is a sparse file.
         }
         Shell.run("mkfs.ext4", "-q", "-F", image.toString());
         Files.createDirectories(mountPoint);
@@ -30,7 +33,7 @@ public final class Volume {
         return volume;
     }
 
-    /** Why there can be none; empty if there can. */
+    /** Returns the reason why this machine cannot create volumes, or empty if it can. */
     public static Optional<String> obstacle() {
         return "root".equals(System.getProperty("user.name"))
                 ? Shell.lacks("mkfs.ext4", "losetup", "xfs_io", "fallocate")
@@ -45,18 +48,18 @@ public final class Volume {
         Shell.run("umount", mountPoint.toString());
     }
 
-    /** Stops it as a power failure does: what was not synced never gets there, and whoever writes on gets errors. */
+    /** Shuts the file system down as in a power failure: unsynced data is lost, and further writes fail. */
     public void losePower() throws IOException, InterruptedException {
         Shell.run("xfs_io", "-x", "-c", "shutdown", mountPoint.toString());
     }
 
-    /** Lets it recover after {@link #losePower}. Nobody may have files open. */
+    /** Remounts the file system after {@link #losePower}. No process may have files open on it. */
     public void restorePower() throws IOException, InterruptedException {
         unmount();
         mount();
     }
 
-    /** Takes all the room that is left. */
+    /** Allocates all remaining disk space. */
     public void fill() throws IOException, InterruptedException {
         long free = Files.getFileStore(mountPoint).getUsableSpace();
         if (free > 0) {
@@ -64,7 +67,7 @@ public final class Volume {
         }
     }
 
-    /** Gives the room back. */
+    /** Releases the disk space that {@link #fill} allocated. */
     public void free() throws IOException {
         Files.deleteIfExists(filler());
     }

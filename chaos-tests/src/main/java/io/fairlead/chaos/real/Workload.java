@@ -5,23 +5,23 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What clients do while a cluster breaks, and whether what they saw can be right. One object serves one experiment;
- * {@link #work} runs in many threads at once.
+ * Generates client requests during an experiment, and checks their results. Each experiment uses its own instance, and
+ * calls {@link #work} from many threads concurrently.
  */
 public interface Workload {
-    /** Says how members have to be started. */
+    /** Sets the server options that this workload needs, before the members start. */
     default void arrange(Cluster cluster) {}
 
-    /** Makes what the clients need. The cluster is new, and well. */
+    /** Creates the initial data. Called on a new, healthy cluster. */
     default void prepare(Session session) throws Exception {}
 
     /**
-     * One client: calls, and writes down what it sees, while {@link Session#goesOn()}. What a call throws is for the
-     * session to deal with; an exception that leaves this method fails the experiment.
+     * Runs one client, which makes calls while {@link Session#goesOn()} returns true. The session handles failed calls.
+     * An exception thrown from this method aborts the experiment.
      */
     void work(Session session) throws Exception;
 
-    /** Looks at what is left. The faults are healed, and all clients have ended. */
+    /** Reads the final state, after all faults are healed and all clients have stopped. */
     default void finish(Session session) throws Exception {}
 
     /** The number of clients that run {@link #work}, given the number that the user asked for. */
@@ -29,11 +29,14 @@ public interface Workload {
         return requested;
     }
 
-    /** Lines with measurements for the report. */
+    /** Returns this workload's measurements as lines for the report. */
     default List<String> figures() {
         return List.of();
     }
 
-    /** Judges what was seen, most often by {@link Journal#judge}. */
+    /** Checks the results that the clients observed, usually with {@link Journal#judge}. */
     Verdict judge(Journal journal) throws IOException;
+
+    /** Returns the name of the property that {@link #judge} checks, for the report. */
+    String checkName();
 }

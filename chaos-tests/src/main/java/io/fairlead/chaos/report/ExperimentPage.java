@@ -11,9 +11,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * An experiment as one HTML file that loads nothing and runs nothing: time goes to the right. Every nemesis has a lane with
- * its faults, which shade what lies below: how long calls took, and how many were answered. All faults follow in words: when
- * they struck, how long they lasted, and what was done to whom.
+ * Renders an experiment as a self-contained HTML page without scripts. Over a horizontal time axis, it shows faults,
+ * outages, latency and throughput. A table lists each fault with its time, duration and outages.
  */
 public final class ExperimentPage {
     private static final int LEFT = 130;
@@ -21,7 +20,7 @@ public final class ExperimentPage {
     private static final int LANE = 18;
     private static final int PLOT = 200;
     private static final int SPACE = 30;
-    /** Latencies are drawn from 0.1 ms to 10 s, each power of ten as high as the others. */
+    /** The number of powers of ten on the logarithmic latency axis, from 0.1 ms to 10 s. */
     private static final int DECADES = 5;
 
     private static final double MIN_MICROS = 100;
@@ -33,6 +32,13 @@ public final class ExperimentPage {
             .grid{stroke:#ddd}path{fill:none;stroke-width:1.2}
             .median{stroke:#2a8f3c}.high{stroke:#2a6fb0}.worst{stroke:#b9b9b9}
             .ok{fill:#9ccf9c}.unknown{fill:#d33}
+            .with-majority{fill:#d33}.no-majority{fill:#777}th{text-align:left;padding-right:16px}
+            """;
+
+    private static final String LEGEND = """
+            <p>Faults are orange. Outages, in which no call succeeded, are red while a majority was available, and gray
+            without a majority.<br>Latency: median in green, p99 in blue, maximum in gray.
+            Calls: successful in green, unknown outcome in red.</p>
             """;
 
     private final String head;
@@ -43,10 +49,10 @@ public final class ExperimentPage {
     private final StringBuilder out = new StringBuilder();
 
     /**
-     * A page that is not written yet.
+     * Creates the page.
      *
-     * @param head what was done, and how it ended; its first line becomes the title
-     * @param report what there is to see
+     * @param head the summary text, whose first line becomes the title
+     * @param report the results to show
      */
     public ExperimentPage(String head, Report report) {
         this.head = head;
@@ -56,7 +62,7 @@ public final class ExperimentPage {
         report.faults().stream().map(Fault::nemesis).distinct().forEach(lanes::add);
     }
 
-    /** The page. */
+    /** Renders the page as HTML. */
     public String html() {
         out.setLength(0);
         out.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")
@@ -68,17 +74,24 @@ public final class ExperimentPage {
                 .append("</style></head><body>\n<pre>")
                 .append(Html.escaped(head))
                 .append("</pre>\n");
-        int latencies = LANE * lanes.size() + SPACE;
+        out.append(LEGEND);
+        int latencies = LANE * (lanes.size() + 1) + SPACE;
         int counts = latencies + PLOT + SPACE;
         int height = counts + PLOT + SPACE;
         add("<svg width=\"%d\" height=\"%d\">%n", LEFT + WIDTH + 10, height);
         faults(height);
+        drawOutages(LANE * lanes.size());
         latencies(latencies);
         counts(counts);
         seconds(height);
-        out.append("</svg>\n<table>\n");
+        out.append("</svg>\n<table>\n<tr><th>Start</th><th>Duration</th><th>Outage with a majority</th>")
+                .append("<th>Outage without a majority</th><th>Fault</th><th>Details</th></tr>\n");
         for (Fault fault : report.faults()) {
             add("<tr><td>%.1f s</td><td>%.1f s</td>", fault.struck() / 1e9, (fault.healed() - fault.struck()) / 1e9);
+            add(
+                    "<td>%,d ms</td><td>%,d ms</td>",
+                    report.timeline().longestOutage(fault, true).toMillis(),
+                    report.timeline().longestOutage(fault, false).toMillis());
             add("<td>%s</td><td>%s</td></tr>%n", Html.escaped(fault.nemesis()), Html.escaped(fault.what()));
         }
         return out.append("</table></body></html>\n").toString();
@@ -106,6 +119,23 @@ public final class ExperimentPage {
         }
     }
 
+    private void drawOutages(int top) {
+        add("<text x=\"0\" y=\"%d\">outages</text>%n", top + 13);
+        List<Timeline.Outage> outages = report.faults().stream()
+                .flatMap(fault -> report.timeline().outagesDuring(fault).stream())
+                .distinct()
+                .toList();
+        for (Timeline.Outage outage : outages) {
+            double from = x(outage.from());
+            double width = x(outage.to()) - from;
+            add("<rect class=\"%s\"", outage.hasMajority() ? "with-majority" : "no-majority");
+            add(" x=\"%.1f\" y=\"%d\" width=\"%.2f\" height=\"%d\">", from, top, width, LANE - 3);
+            add(
+                    "<title>%,d ms %s a majority</title></rect>%n",
+                    outage.length().toMillis(), outage.hasMajority() ? "with" : "without");
+        }
+    }
+
     private void latencies(int top) {
         add("<text x=\"0\" y=\"%d\">latency</text>%n", top);
         for (int decade = 0; decade <= DECADES; decade++) {
@@ -119,7 +149,7 @@ public final class ExperimentPage {
         line("median", top, slice -> slice.micros(50));
     }
 
-    /** Where no call was answered there is no line. */
+    /** Draws one latency percentile. The line has gaps where no call succeeded. */
     private void line(String style, int top, ToDoubleFunction<Slice> micros) {
         out.append("<path class=\"").append(style).append("\" d=\"");
         boolean isDrawing = false;

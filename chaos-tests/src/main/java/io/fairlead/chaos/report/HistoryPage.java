@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A wrong history, as one HTML file that loads nothing and runs nothing: time goes to the right, every process has a lane,
- * every call a bar from its beginning to its end. A line leads through the calls in the order that explains what was seen
- * before the wrong answer; below stands the same order with what each call left behind. The wrong answer is red.
+ * Renders a history that failed its check as a self-contained HTML page without scripts. Each process has a horizontal
+ * lane, and each call is a bar from invocation to response. A line connects the calls in a valid order up to the
+ * violating response, which is red. A list repeats that order with the state after each call.
  *
- * <p>Times are as far apart as they need to be to be read. Of a long history the end is shown, up to the wrong answer.
+ * <p>The time axis is not to scale. For a long history, only the last calls before the violation are shown.
  */
 public final class HistoryPage {
     private static final int SHOWN = 150;
@@ -53,10 +53,10 @@ public final class HistoryPage {
     private final StringBuilder out = new StringBuilder();
 
     /**
-     * A page that is not written yet.
+     * Creates the page.
      *
-     * @param head what is wrong; its first line becomes the title
-     * @param history what there is to see
+     * @param head a description of the violation, whose first line becomes the title
+     * @param history the history to show
      */
     public HistoryPage(String head, WrongHistory history) {
         this.head = head;
@@ -82,18 +82,18 @@ public final class HistoryPage {
         }
     }
 
-    /** What stays of a call when its answer is not known yet. */
+    /** Returns a key that identifies a call regardless of its response. */
     private static List<Object> identity(Operation<?, ?> call) {
         return List.of(call.process(), call.invokedAt(), String.valueOf(call.input()));
     }
 
-    /** The page. */
+    /** Renders the page as HTML. */
     public String html() {
         out.setLength(0);
         out.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">")
                 .append("<meta http-equiv=\"Content-Security-Policy\"")
                 .append(" content=\"default-src 'none'; style-src 'unsafe-inline'\"><title>")
-                .append(Html.escaped(head.lines().findFirst().orElse("a wrong history")))
+                .append(Html.escaped(head.lines().findFirst().orElse("Invalid history")))
                 .append("</title><style>\n")
                 .append(STYLE)
                 .append("</style></head><body>\n<pre>")
@@ -102,10 +102,10 @@ public final class HistoryPage {
         int hidden = history.calls().size() - shown.size();
         out.append(String.format(
                 Locale.ROOT,
-                "<p>%d calls%s. Green: explained by the blue order; grey: not in it; dashed: never answered;"
-                        + " red: the answer that no order explains.</p>%n",
+                "<p>%d calls%s. Green: part of the valid order (blue line); gray: not part of it; dashed: no result;"
+                        + " red: the response that violates the model.</p>%n",
                 shown.size(),
-                hidden > 0 ? " of " + history.calls().size() + ", those before the wrong answer" : ""));
+                hidden > 0 ? " of " + history.calls().size() + ", ending at the violation" : ""));
         int width = LEFT + column * (columns.size() + 1);
         out.append(String.format(
                 Locale.ROOT,
@@ -155,7 +155,7 @@ public final class HistoryPage {
                 Html.escaped(text.length() <= letters ? text : text.substring(0, Math.max(0, letters - 1)) + "…")));
     }
 
-    /** Leads through every call at the earliest instant that is left for it. */
+    /** Draws a line through the earliest possible linearization point of each call. */
     private void line() {
         StringBuilder points = new StringBuilder();
         StringBuilder dots = new StringBuilder();
@@ -177,7 +177,7 @@ public final class HistoryPage {
     private void order() {
         List<WrongHistory.Step> steps = history.prefix();
         int first = Math.max(0, steps.size() - SHOWN);
-        out.append("<p>An order that explains everything before the wrong answer:</p>\n<ol start=\"")
+        out.append("<p>A valid order of the calls before the violation:</p>\n<ol start=\"")
                 .append(first + 1)
                 .append("\">\n");
         for (WrongHistory.Step step : steps.subList(first, steps.size())) {

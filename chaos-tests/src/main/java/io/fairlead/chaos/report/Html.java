@@ -1,6 +1,6 @@
 package io.fairlead.chaos.report;
 
-/** What was seen in a run, or stands in somebody's file, is text on a page and nothing else. */
+/** Escapes text from runs and history files, so that it cannot inject markup into a report. */
 final class Html {
     private Html() {}
 

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A space-time diagram with the trace beside it, as one HTML file that loads nothing: time goes down, every member has a
- * lane whose colour tells its role, a message that arrives is an arrow from where and when it was sent, one that is lost
- * a short dashed line, and a bar on the left lasts as long as its fault.
+ * Renders a simulation trace and its space-time diagram as a self-contained HTML page. Time runs downward, and each
+ * member has a lane colored by its role. Delivered messages are arrows, lost messages are short dashed lines, and
+ * faults are bars on the left.
  */
 public final class SpaceTimePage {
     private static final int ROW = 16;
@@ -39,12 +39,12 @@ public final class SpaceTimePage {
     private final StringBuilder out = new StringBuilder();
 
     /**
-     * A page that is not written yet.
+     * Creates the page.
      *
-     * @param head what went wrong and where; its first line becomes the title
-     * @param members who gets a lane, in order
-     * @param rows what happened, oldest first
-     * @param faults what was planned; shown if it was still going on
+     * @param head a description of the failure, whose first line becomes the title
+     * @param members the member IDs, in lane order
+     * @param rows the trace events, oldest first
+     * @param faults the planned faults; those that overlap the trace are shown
      */
     public SpaceTimePage(String head, List<Long> members, List<Trace.Happening> rows, List<Fault> faults) {
         this.head = head;
@@ -53,7 +53,7 @@ public final class SpaceTimePage {
         this.faults = List.copyOf(faults);
     }
 
-    /** The page. */
+    /** Renders the page as HTML. */
     public String html() {
         out.setLength(0);
         String title = head.lines().findFirst().orElse("a run");
@@ -81,8 +81,6 @@ public final class SpaceTimePage {
         return out.append("</ol>\n</div>\n</body></html>\n").toString();
     }
 
-    // ------------------------------------------------------------------------------------------------ places
-
     private int x(int lane) {
         return BAR * BARS + 20 + LANE / 2 + lane * LANE;
     }
@@ -91,7 +89,7 @@ public final class SpaceTimePage {
         return TOP + ROW * (row + 0.5);
     }
 
-    /** Rows are as far apart as they need to be read; a moment between two of them is shown between them. */
+    /** Returns the y coordinate of a time. Rows are evenly spaced, and times between two rows are interpolated. */
     private double y(long time) {
         int low = 0;
         int high = rows.size();
@@ -110,8 +108,6 @@ public final class SpaceTimePage {
         double share = (double) (time - before) / (rows.get(low).time() - before);
         return y(low - 1) + ROW * share;
     }
-
-    // ------------------------------------------------------------------------------------------------- shapes
 
     private void lanes() {
         for (int lane = 0; lane < members.size(); lane++) {

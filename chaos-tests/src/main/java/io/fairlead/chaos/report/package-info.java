@@ -1,4 +1,4 @@
-/** What is shown of a run that failed. */
+/** Text and HTML reports of experiments, failed simulations and invalid histories. */
 @NullMarked
 package io.fairlead.chaos.report;
 

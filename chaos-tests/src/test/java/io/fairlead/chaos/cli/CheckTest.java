@@ -28,7 +28,7 @@ class CheckTest {
     void a_right_history_is_right() throws IOException {
         assertThat(check("register", WRITTEN + "{\"type\":\"ok\",\"process\":2,\"value\":\"<script>\"}"))
                 .isZero();
-        assertThat(out).hasToString(String.format("right: 2 calls%n"));
+        assertThat(out).hasToString(String.format("passed: 2 calls%n"));
     }
 
     @Test
@@ -36,7 +36,7 @@ class CheckTest {
         assertThat(check("register", WRITTEN + "{\"type\":\"ok\",\"process\":2,\"value\":\"</title><img>\"}"))
                 .isEqualTo(1);
 
-        assertThat(out.toString()).startsWith("wrong: ").contains("read(\"x\") -> \"</title><img>\"");
+        assertThat(out.toString()).startsWith("failed: ").contains("read(\"x\") -> \"</title><img>\"");
         assertThat(directory.resolve("pages/history.jsonl.html"))
                 .content()
                 .contains("class=\"wrong\"", "&lt;script&gt;", "&lt;/title&gt;&lt;img&gt;")

@@ -14,12 +14,12 @@ class SimulateTest {
             delimiter = '|',
             value = {
                 "--faults=net      | no fault is called net; there are ",
-                "--nodes=x         | --nodes is a number or two, such as 3 or 3..5, not x",
+                "--nodes=x         | --nodes must be a number or a range, such as 3 or 3..5, not x",
                 "--nodes=9         | the number of voters must be a range within 1 to 7, not 9 to 9",
                 "--nodes=5..3      | the number of voters must be a range within 1 to 7, not 5 to 3",
-                "--seeds=0         | --seeds, --threads and --max-failures are 1 or more",
-                "--threads=0       | --seeds, --threads and --max-failures are 1 or more",
-                "--max-failures=-1 | --seeds, --threads and --max-failures are 1 or more",
+                "--seeds=0         | --seeds, --threads and --max-failures must be at least 1",
+                "--threads=0       | --seeds, --threads and --max-failures must be at least 1",
+                "--max-failures=-1 | --seeds, --threads and --max-failures must be at least 1",
             })
     void a_wrong_option_is_said_in_a_line_and_nothing_runs(String option, String said) {
         StringWriter errors = new StringWriter();

@@ -7,11 +7,11 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** What others have recorded for {@code chaos check}. */
+/** Provides the history parsers of {@code chaos check}, with sample input, to the fuzz tests. */
 public final class HistoryInput {
     private HistoryInput() {}
 
-    /** One for each model whose calls look different. */
+    /** Returns one decoder for each history format. */
     public static List<Decoder> decoders() {
         return List.of(
                 history(HistoryModel.MAP, """

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Histories as they stand in files; each is written shortly: {@code !} begins, {@code .} is the answer, {@code ?} none. */
+/**
+ * Tests each model on short histories. In the shorthand, {@code !} is an invocation, {@code .} a successful response
+ * and {@code ?} an unknown outcome.
+ */
 class HistoryModelTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -56,13 +59,13 @@ class HistoryModelTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             right              | !1@50 "f":"get","lease":1 / .1@60 "alive":true
             right              | !1@120 "f":"get","lease":1 / .1@125 "alive":false
-            is gone too soon   | !1@50 "f":"get","lease":1 / .1@60 "alive":false
+            expired too early   | !1@50 "f":"get","lease":1 / .1@60 "alive":false
             right              | !1@50 "f":"revoke","lease":1 / .1@60 / !1@61 "f":"list" / .1@62 "alive":[]
-            is alive again     | !1@50 "f":"revoke","lease":1 / .1@60 / !1@61 "f":"list" / .1@62 "alive":[1]
-            is gone too soon   | !1@90 "f":"renew","lease":1 / .1@91 / !1@180 "f":"list" / .1@181 "alive":[]
-            is alive too long  | !1@150 "f":"get","lease":1 / .1@155 "alive":true
+            reappeared     | !1@50 "f":"revoke","lease":1 / .1@60 / !1@61 "f":"list" / .1@62 "alive":[1]
+            expired too early   | !1@90 "f":"renew","lease":1 / .1@91 / !1@180 "f":"list" / .1@181 "alive":[]
+            did not expire  | !1@150 "f":"get","lease":1 / .1@155 "alive":true
             right              | !2@60 "f":"renew","lease":1 / !1@150 "f":"get","lease":1 / .1@155 "alive":true
-            nobody granted it  | !1@50 "f":"list" / .1@60 "alive":[1,2]
+            was never granted  | !1@50 "f":"list" / .1@60 "alive":[1,2]
             """)
     void a_lease_of_100_with_20_of_grace_lives_as_long_as_it_must(String expected, String history) throws IOException {
         String granted = "!1@1 \"f\":\"grant\",\"lease\":1,\"ttl\":100,\"grace\":20 / .1@5 / ";
@@ -76,11 +79,11 @@ class HistoryModelTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             line 1 is not JSON                   | nonsense
-            line 1: no JSON object               | 5
+            line 1: not a JSON object               | 5
             line 1: "process" is missing         | {"type":"invoke"}
             line 1: "f" is "fly", must be one of | {"type":"invoke","process":1,"f":"fly"}
-            line 1: registers know no "append"   | {"type":"invoke","process":1,"f":"append","value":"a"}
-            line 1: process 1 has no call open   | {"type":"ok","process":1}
+            line 1: the model "register" does not support "append"   | {"type":"invoke","process":1,"f":"append","value":"a"}
+            line 1: process 1 has no pending call   | {"type":"ok","process":1}
             """)
     void what_is_wrong_with_a_line_is_said(String expected, String line) {
         assertThatIllegalArgumentException()

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SerialOrderTest {
-    /** Lists that do one transaction after the other. */
+    /** A reference model that executes list-append transactions sequentially. */
     private static final class Lists implements Model<Map<JsonNode, List<JsonNode>>, Transaction, Transaction> {
         @Override
         public Map<JsonNode, List<JsonNode>> initial() {
@@ -141,7 +141,7 @@ class SerialOrderTest {
         return new Effect<>(after, new Transaction(done));
     }
 
-    /** Takes the last value from every list that was read. */
+    /** Removes the last value from every read result. */
     private static Transaction shortened(Transaction answer) {
         List<Step> steps = new ArrayList<>();
         for (Step step : answer.steps()) {

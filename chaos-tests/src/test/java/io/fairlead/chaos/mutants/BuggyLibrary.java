@@ -26,8 +26,8 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * The library and the simulator once more, apart from the ones that the test uses, with some classes replaced. Only types
- * of the JDK are shared with the outside.
+ * Loads an isolated copy of the library and the simulator, with some classes replaced by mutants. No Fairlead types are
+ * shared with the test's class loader.
  */
 final class BuggyLibrary extends ClassLoader {
     private static final String OURS = "io.fairlead.";
@@ -39,17 +39,17 @@ final class BuggyLibrary extends ClassLoader {
         this.replaced = replaced;
     }
 
-    /** Compiles the sources, by the names of their classes, against the library; the rest stays as it is. */
+    /** Compiles the sources, given by class name, against the library, and returns a loader that substitutes them. */
     static BuggyLibrary with(Map<String, String> sources) {
         return with(sources, libraries());
     }
 
-    /** As above, for sources that need more than the library to compile. */
+    /** Compiles the sources against the given class path, and returns a loader that substitutes them. */
     static BuggyLibrary with(Map<String, String> sources, String classPath) {
         return new BuggyLibrary(sources.isEmpty() ? Map.of() : compile(sources, classPath));
     }
 
-    /** Takes compiled classes instead, by their names. */
+    /** Returns a loader that substitutes already compiled classes, given by class name. */
     static BuggyLibrary of(Map<String, byte[]> classes) {
         return new BuggyLibrary(classes);
     }

@@ -3,12 +3,12 @@ package io.fairlead.chaos.mutants;
 import io.fairlead.chaos.cluster.CompactionSimulation;
 import java.util.function.LongFunction;
 
-/** Like {@link Hunt}, with crashes during compaction and snapshot installation. */
+/** Runs one seed of the simulation with crashes during compaction and snapshot installation. See {@link Hunt}. */
 public final class CompactionHunt implements LongFunction<String> {
-    /** The name in the {@code hunt} line of a bug. */
+    /** The profile name with which a {@code .bugs} file selects this simulation. */
     static final String PROFILE = "COMPACTION";
 
-    /** Called by {@link Hunt#in}. */
+    /** Called through reflection by {@link Hunt#in}. */
     public CompactionHunt() {}
 
     @Override

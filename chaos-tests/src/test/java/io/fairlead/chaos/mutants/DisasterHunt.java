@@ -3,12 +3,12 @@ package io.fairlead.chaos.mutants;
 import io.fairlead.chaos.disaster.DisasterSimulation;
 import java.util.function.LongFunction;
 
-/** As {@link Hunt}, in disasters. */
+/** Runs one seed of the quorum-loss simulation. See {@link Hunt}. */
 public final class DisasterHunt implements LongFunction<String> {
-    /** Where bugs say that they are to be looked for so. */
+    /** The profile name with which a {@code .bugs} file selects this simulation. */
     static final String PROFILE = "DISASTERS";
 
-    /** Made by {@link Hunt#in}. */
+    /** Called through reflection by {@link Hunt#in}. */
     public DisasterHunt() {}
 
     @Override

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The explorer is tested as the simulator is: it finds bugs of elections, replication and durability. */
+/** Verifies that the state-space explorer detects injected bugs in elections, replication and durability. */
 @Tag("extended")
 class ExplorerFindsBugsTest {
     private static final long STATES = 400_000;
@@ -32,7 +32,7 @@ class ExplorerFindsBugsTest {
         BuggyLibrary library = BuggyLibrary.with(ProductionSources.read().with(bug));
         LongFunction<String> explorer = Hunt.in(library, ExplorerHunt.class);
         assertThat(explorer.apply(STATES))
-                .as("what %d states show of: %s", STATES, bug)
+                .as("violation found within %d states for: %s", STATES, bug)
                 .isNotEmpty();
     }
 }

@@ -5,9 +5,12 @@ import io.fairlead.chaos.modelcheck.Bounds.Event;
 import io.fairlead.chaos.modelcheck.Explorer;
 import java.util.function.LongFunction;
 
-/** What runs inside a {@link BuggyLibrary}: explores so many states; answers what is wrong, empty if nothing is. */
+/**
+ * Explores a given number of states inside a {@link BuggyLibrary}. Returns the violation, or an empty string if there
+ * is none.
+ */
 public final class ExplorerHunt implements LongFunction<String> {
-    /** Made by {@link Hunt#in}. */
+    /** Called through reflection by {@link Hunt#in}. */
     public ExplorerHunt() {}
 
     @Override

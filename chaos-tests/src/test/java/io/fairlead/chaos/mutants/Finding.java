@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a bug was found when the mutants were last surveyed.
+ * Records how an injected bug was detected in the last run of {@link Survey}.
  *
- * @param seed the first seed that found it
- * @param runs how many seeds it took, counted from seed 0 in the bug's family of runs
- * @param by the invariant that noticed
+ * @param seed the first seed that detected the bug
+ * @param runs the number of seeds of the bug's profile that were tried, starting at seed 0
+ * @param by the invariant that was violated
  */
 record Finding(long seed, int runs, String by) {
     private static final Path FILE = Path.of("src/test/resources/mutants/found.txt");
     private static final String HEADER =
             "# Written by Survey: bug, the first seed that finds it, seeds it took, what noticed.";
 
-    /** All findings by the bug's id. */
+    /** Reads the recorded detections, by bug ID. */
     static Map<String, Finding> readAll() {
         Map<String, Finding> findings = new TreeMap<>();
         try {

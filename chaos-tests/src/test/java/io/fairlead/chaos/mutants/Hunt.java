@@ -4,9 +4,12 @@ import io.fairlead.chaos.FailureReport;
 import io.fairlead.chaos.Simulation;
 import java.util.function.LongFunction;
 
-/** What runs inside a {@link BuggyLibrary}: one seed, and the first line of its report, empty if nothing is wrong. */
+/**
+ * Simulates one seed inside a {@link BuggyLibrary}. Returns the first line of the failure report, or an empty string if
+ * the seed passes.
+ */
 public final class Hunt implements LongFunction<String> {
-    /** Made by {@link #in}. */
+    /** Called through reflection by {@link #in}. */
     public Hunt() {}
 
     @Override
@@ -14,8 +17,8 @@ public final class Hunt implements LongFunction<String> {
         return Simulation.run(seed).failure().map(FailureReport::what).orElse("");
     }
 
-    /** A hunt inside a library. */
-    @SuppressWarnings("unchecked") // Both sides know LongFunction from the JDK.
+    /** Instantiates a runner class in the given class loader, so that it uses the mutated library. */
+    @SuppressWarnings("unchecked") // Both class loaders share the JDK's LongFunction.
     static LongFunction<String> in(BuggyLibrary library, Class<?> hunt) {
         try {
             return (LongFunction<String>)

@@ -26,7 +26,7 @@ record Mutant(String type, int line, String description, Path code) {
                     + " testsInOrder",
             Pattern.DOTALL);
 
-    /** Those of PIT's reports that no unit test has noticed. */
+    /** Reads the mutants that no unit test killed from PIT's reports. */
     static List<Mutant> surviving(Path reports) throws IOException {
         Set<List<String>> survivors = LISTED.matcher(Files.readString(reports.resolve("mutations.xml")))
                 .results()

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The simulator is tested: it finds every deliberate bug. The seed that found it at the last survey is tried first; since
- * a change of the simulator gives all seeds another meaning, some more may be needed.
+ * Verifies that the simulator detects every injected bug. The seed that last detected a bug is tried first. More seeds
+ * may be needed, because any change to the simulator changes the run that a seed produces.
  */
 @Tag("extended")
 class MutantsTest {
@@ -32,7 +32,7 @@ class MutantsTest {
         Optional<Finding> before = Optional.ofNullable(FINDINGS.get(bug.id()));
         Optional<Finding> found = before.flatMap(finding -> search.at(finding.seed(), 1));
         assertThat(found.or(() -> search.from0(MORE_SEEDS)))
-                .as("what %d seeds find of: %s", MORE_SEEDS, bug)
+                .as("detection within %d seeds of: %s", MORE_SEEDS, bug)
                 .isPresent();
     }
 
@@ -46,7 +46,7 @@ class MutantsTest {
     @Test
     void the_table_in_the_documentation_is_current() {
         assertThat(Table.read())
-                .as("docs/testing/mutants.md; run Survey to write it anew")
+                .as("docs/testing/mutants.md; run Survey to regenerate it")
                 .isEqualTo(Table.render(bugs(), FINDINGS));
         assertThat(FINDINGS.keySet())
                 .as("bugs that were found at the last survey")

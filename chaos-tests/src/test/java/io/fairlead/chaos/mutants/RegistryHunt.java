@@ -5,9 +5,9 @@ import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.registry.RegistrySimulation;
 import java.util.function.LongFunction;
 
-/** Like {@link Hunt}, with the simulation of the registry. */
+/** Runs one seed of the registry simulation. See {@link Hunt}. */
 public final class RegistryHunt implements LongFunction<String> {
-    /** Called by {@link Hunt#in}. */
+    /** Called through reflection by {@link Hunt#in}. */
     public RegistryHunt() {}
 
     @Override

@@ -6,9 +6,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
-/**
- * Looks for a bug, seed by seed. A seed counts only if it finds nothing in the library as it is.
- */
+/** Searches for a seed that detects an injected bug. The seed must fail with the bug and pass without it. */
 final class Search {
     private static final Map<String, LongFunction<String>> HUNTS = Map.of(
             SessionHunt.PROFILE,
@@ -31,7 +29,7 @@ final class Search {
         this.simulator = Hunt.in(library, withoutBug.getClass());
     }
 
-    /** Runs the seeds of the bug's family in order from 0 on, {@code runs} of them at most. */
+    /** Tries at most {@code runs} seeds of the bug's profile, starting at seed 0. */
     Optional<Finding> from0(int runs) {
         long[] seeds = LongStream.iterate(0, seed -> seed + 1)
                 .filter(this::isOfFamily)
@@ -52,14 +50,14 @@ final class Search {
                 || bug.profile().get().equals(Scenario.of(seed).profile().name());
     }
 
-    /** Runs one seed, the {@code runs}th that is tried. */
+    /** Tries one seed. {@code runs} is the number of seeds tried so far, including this one. */
     Optional<Finding> at(long seed, int runs) {
         String report = simulator.apply(seed);
         boolean found = !report.isEmpty() && withoutBug.apply(seed).isEmpty();
         return found ? Optional.of(new Finding(seed, runs, whatNoticed(report))) : Optional.empty();
     }
 
-    /** The invariant by its id and name; what the library itself noticed, in its words. */
+    /** Extracts the violated invariant's ID and name from a failure report, or else the library's own error message. */
     private static String whatNoticed(String report) {
         if (report.matches("[A-Z]\\d+[a-z]? .*")) {
             int colon = report.indexOf(':');

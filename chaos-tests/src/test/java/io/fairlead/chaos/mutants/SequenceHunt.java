@@ -3,12 +3,12 @@ package io.fairlead.chaos.mutants;
 import io.fairlead.chaos.cluster.RareSequenceSimulation;
 import java.util.function.LongFunction;
 
-/** Like {@link Hunt}, with withheld messages. */
+/** Runs one seed of the simulation that withholds messages to produce rare event sequences. See {@link Hunt}. */
 public final class SequenceHunt implements LongFunction<String> {
-    /** The name in the {@code hunt} line of a bug. */
+    /** The profile name with which a {@code .bugs} file selects this simulation. */
     static final String PROFILE = "SEQUENCES";
 
-    /** Called by {@link Hunt#in}. */
+    /** Called through reflection by {@link Hunt#in}. */
     public SequenceHunt() {}
 
     @Override

@@ -5,12 +5,12 @@ import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.session.SessionSimulation;
 import java.util.function.LongFunction;
 
-/** As {@link Hunt}, with clients that have sessions. */
+/** Runs one seed of the simulation with client sessions. See {@link Hunt}. */
 public final class SessionHunt implements LongFunction<String> {
-    /** Where bugs say that they are to be looked for so. */
+    /** The profile name with which a {@code .bugs} file selects this simulation. */
     static final String PROFILE = "SESSIONS";
 
-    /** Made by {@link Hunt#in}. */
+    /** Called through reflection by {@link Hunt#in}. */
     public SessionHunt() {}
 
     @Override

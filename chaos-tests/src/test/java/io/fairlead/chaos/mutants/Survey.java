@@ -12,7 +12,6 @@ import java.util.Optional;
 final class Survey {
     private Survey() {}
 
-    /** See the class. */
     public static void main(String[] arguments) {
         int runs = Integer.parseInt(arguments[0]);
         List<String> wanted = List.of(arguments).subList(1, arguments.length);
@@ -37,7 +36,10 @@ final class Survey {
         Table.write(bugs, findings);
     }
 
-    /** A bug that no longer fits must not keep the others from being counted. */
+    /**
+     * Searches for a seed that detects the bug. A bug that no longer matches the sources is reported without aborting
+     * the other searches.
+     */
     private static Optional<Finding> search(Bug bug, ProductionSources sources, int runs) {
         try {
             return new Search(bug, sources).from0(runs);

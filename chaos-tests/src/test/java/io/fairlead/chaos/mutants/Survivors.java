@@ -16,12 +16,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 
 /**
- * Runs seeds on every change of the library that PIT has made and no unit test has noticed, and tells which of them the
- * simulator notices. The arguments are how many seeds to try, and an expression that is found in the names of the classes,
- * if not all are wanted.
+ * Runs the simulator on the PIT mutants that survived the unit tests, and reports which ones it detects. The arguments
+ * are the number of seeds and an optional regular expression for class names.
  *
- * <p>Most are noticed by no seed, so they meet the seeds in companies, one of each class. When a seed fails, whoever makes
- * it fail alone leaves, and the others go on from there. The price: one of a company may keep the seeds from another's line.
+ * <p>Most mutants fail no seed, so they are tested in batches with one mutant per class. When a seed fails, the mutants
+ * that fail it on their own are removed, and the rest continue. The drawback is that one mutant can keep a run from
+ * reaching another mutant's line.
  */
 final class Survivors {
     private static final Path REPORTS = Path.of("../raft-core/target/pit-reports");
@@ -33,7 +33,6 @@ final class Survivors {
         this.seeds = seeds;
     }
 
-    /** See the class. */
     public static void main(String[] arguments) throws IOException {
         Survivors survivors = new Survivors(Long.parseLong(arguments[0]));
         String wanted = ".*(" + (arguments.length > 1 ? arguments[1] : "") + ").*";
@@ -67,7 +66,7 @@ final class Survivors {
                 List<Mutant> others = new ArrayList<>(company);
                 if (others.removeAll(culprits(company, seed, report))) {
                     hunt(others, seed);
-                } else { // They fail only together.
+                } else { // These mutants fail only in combination.
                     for (List<Mutant> half : halves(company)) {
                         hunt(half, seed);
                     }
@@ -78,7 +77,7 @@ final class Survivors {
         company.forEach(mutant -> System.out.println(mutant + ": NOT FOUND"));
     }
 
-    /** Those of a company that has failed who make the seed fail alone. */
+    /** Bisects a failed batch to find the mutants that fail the seed on their own. */
     private static List<Mutant> culprits(List<Mutant> company, long seed, String report) {
         if (company.size() == 1) {
             System.out.println(company.get(0) + ": seed " + seed + ", " + report);
@@ -112,7 +111,7 @@ final class Survivors {
         return seed -> inTime(() -> simulator.apply(seed));
     }
 
-    @SuppressWarnings({"deprecation", "removal"}) // Nothing else ends a loop that never looks up.
+    @SuppressWarnings({"deprecation", "removal"}) // Only Thread.stop ends a loop that ignores interrupts.
     private static String inTime(Callable<String> run) {
         FutureTask<String> report = new FutureTask<>(run);
         Thread thread = new Thread(report, "seed");
@@ -121,7 +120,7 @@ final class Survivors {
             return report.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             thread.stop();
-            return "it does not end";
+            return "timed out";
         } catch (ExecutionException e) {
             return String.valueOf(e.getCause());
         } catch (InterruptedException e) {

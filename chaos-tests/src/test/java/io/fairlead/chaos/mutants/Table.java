@@ -15,7 +15,7 @@ final class Table {
 
     private Table() {}
 
-    /** What should stand in the document. */
+    /** Renders the expected Markdown table. */
     static String render(List<Bug> bugs, Map<String, Finding> findings) {
         StringBuilder text =
                 new StringBuilder("| bug | in the paper | seeds needed | what noticed |\n|---|---|---|---|\n");
@@ -37,7 +37,7 @@ final class Table {
         return text.toString();
     }
 
-    /** What stands there. */
+    /** Reads the table that the documentation currently contains. */
     static String read() {
         String text = text();
         return text.substring(text.indexOf(BEGIN) + BEGIN.length(), text.indexOf(END));

@@ -83,7 +83,8 @@ final class Applications implements AutoCloseable {
 
     private final Installation cluster;
     private final String host;
-    private final HttpServer service; // the address of every instance, so that probes go nowhere else
+    // Every instance registers this server's address, so that health probes reach no other host.
+    private final HttpServer service;
     private final AtomicInteger probes = new AtomicInteger();
     private final List<Batch> expected = new ArrayList<>();
     private int batches;
@@ -165,7 +166,7 @@ final class Applications implements AutoCloseable {
         return List.copyOf(expected);
     }
 
-    /** Expects only these batches from now on, because a restore gives up the others. */
+    /** Expects only the given batches from now on, because a restore discards later writes. */
     void rewindTo(List<Batch> kept) {
         expected.clear();
         expected.addAll(kept);

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The server and the tools of one build, as processes that start quickly. */
+/** Starts the server and the command-line tools of one build, with JVM options for fast startup. */
 final class Build {
     static final String KV_SERVER = "io.fairlead.server.Main";
     static final String ETCD = "io.fairlead.server.Etcd";
@@ -24,7 +24,10 @@ final class Build {
     private final Program java;
     private final boolean hasOnlyJars;
 
-    /** The build in a directory of jars, or else this one. Missing libraries come from this JVM's class path. */
+    /**
+     * Uses the build in a directory of jars, or the current build if none is given. Missing libraries come from this
+     * JVM's class path.
+     */
     Build(Optional<Path> jars, Path scratch) throws IOException {
         this.scratch = Files.createDirectories(scratch);
         this.archive = scratch.resolve("classes.jsa");
@@ -36,7 +39,8 @@ final class Build {
                 .filter(entry -> entry.endsWith(".jar") || (jars.isEmpty() && !entry.contains("chaos-tests")))
                 .forEach(classPath::add);
         hasOnlyJars = classPath.stream().allMatch(entry -> entry.endsWith(".jar"));
-        Path natives = jars.orElse(scratch).resolve("native"); // as in the lib directory of a distribution
+        // A distribution keeps its native libraries in lib/native.
+        Path natives = jars.orElse(scratch).resolve("native");
         java = Program.jvm(String.join(File.pathSeparator, classPath))
                 .with(
                         "-Djava.io.tmpdir=" + scratch,

@@ -23,24 +23,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Real members, real clients, and things break: {@code bin/chaos run} in small, with two faults that a seed has drawn for
- * each thing that clients do. {@code -Dworkload=register} tries one of them, {@code -Dseed=N} draws others.
+ * Runs a short version of {@code bin/chaos run} for each workload, with two faults chosen by the seed.
+ * {@code -Dworkload=register} selects one workload, and {@code -Dseed=N} chooses other faults.
  */
 @Tag("extended")
 class ExperimentTest {
     private static final long SEED = Long.getLong("seed", 1);
 
-    /** Another round begins until then. */
+    /** The time during which new rounds of faults are started. */
     private static final Duration DURATION = Duration.ofSeconds(5);
 
-    /** A machine that is slow and busy makes members wait for each other. */
+    /** Longer timeouts, because members respond slowly on a busy machine. */
     private static final String[] PATIENT = {"--heartbeat-interval=100", "--election-timeout=1000"};
 
-    /** Nothing to upgrade from, no ring of three, and whatever needs more than a user may do. */
+    /**
+     * The faults that need an earlier build, more than three members or root privileges, and the one that does nothing.
+     */
     private static final Set<Nemeses> LEFT_OUT =
             EnumSet.of(Nemeses.UPGRADE, Nemeses.PARTITION_RING, Nemeses.POWER_LOSS, Nemeses.FULL_DISK, Nemeses.NONE);
 
-    /** These share one run, which saves time and covers TLS and authentication. */
+    /** The workloads that share one run, which saves time and covers TLS and authentication. */
     private static final Set<Workloads> TOGETHER = EnumSet.of(
             Workloads.NATIVE_REGISTRATION,
             Workloads.NACOS_REGISTRATION,
@@ -58,7 +60,7 @@ class ExperimentTest {
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Workloads.class)));
     }
 
-    /** Dealt like cards, so that none comes twice before all have come. */
+    /** Picks two nemeses for a workload from a shuffled list, so that none repeats before all have been used. */
     private static Map<String, Nemesis> two(Workloads workload) {
         List<Nemeses> all = new ArrayList<>(EnumSet.complementOf(EnumSet.copyOf(LEFT_OUT)));
         Collections.shuffle(all, new Random(SEED));
@@ -103,7 +105,7 @@ class ExperimentTest {
                 "%s under %s, -Dseed=%d%n%s",
                 workload, String.join(", ", nemeses.keySet()), SEED, ExperimentSummary.of(report));
         System.out.println(summary);
-        assumeTrue(report.skipped().size() < nemeses.size(), "neither of them can be had here");
+        assumeTrue(report.skipped().size() < nemeses.size(), "this machine cannot inject either fault");
         assertThat(report.isRight())
                 .as("%skept %s", summary, report.directory())
                 .isTrue();

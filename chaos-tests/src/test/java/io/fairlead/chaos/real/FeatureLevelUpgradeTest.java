@@ -124,7 +124,7 @@ class FeatureLevelUpgradeTest {
         return Requests.metric(member, "fairlead_cluster_feature_level");
     }
 
-    /** These cover leases and the feature level too, which the hash of keys does not. */
+    /** Returns each member's store hash, which unlike the key hash also covers leases and the feature level. */
     private static List<String> storeHashes(List<Member> members) throws IOException, InterruptedException {
         List<String> hashes = new ArrayList<>();
         for (Member member : members) {

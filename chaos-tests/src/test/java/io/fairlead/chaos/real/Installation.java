@@ -25,13 +25,13 @@ final class Installation {
     final Tls tls;
     final List<Member> members = new ArrayList<>();
 
-    /** What members run from their next start on. */
+    /** The build that members run from their next start. */
     Build build;
 
     String clusterToken = "etcd-cluster";
 
     private final String[] options;
-    private final Map<Member, Integer> dnsPorts = new HashMap<>(); // also of former members
+    private final Map<Member, Integer> dnsPorts = new HashMap<>(); // Includes removed members.
 
     Installation(Path directory, Build build, List<String> options) throws IOException, InterruptedException {
         this.directory = directory;
@@ -66,7 +66,10 @@ final class Installation {
         return members.stream().filter(other -> other != member).toList();
     }
 
-    /** The command line is the same for a first start, a lost disk and an added member. */
+    /**
+     * Starts a member without waiting for it. The command line is the same for a first start, a lost disk and an added
+     * member.
+     */
     void launch(Member member, String mainClass, String... flags) throws IOException {
         member.runs(build.program(mainClass)
                 .with("--enable-v2", "--dns-port=" + dnsPort(member), "--dns-user=root", "--bcrypt-cost=4")

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberTest {
-    /** Another fault that is healed first starts the member, too. */
+    /** A member with corrupt files can be started early, when a concurrent fault is healed first. */
     @ParameterizedTest
     @CsvSource({"true,0", "false,1"})
     void a_refused_start_is_a_collapse_unless_files_were_damaged(

@@ -43,7 +43,7 @@ final class Operator {
                 bootstrap();
                 applications.registerProbedService(any());
             }
-            case START_61E5D5B5 -> bootstrap(); // It does not probe services on a member's host.
+            case START_61E5D5B5 -> bootstrap(); // That release does not probe services on a member's host.
             case UPGRADE -> upgrade();
             case UPGRADE_DIVERGED, UPGRADE_WITH_ALARM -> upgradeDiverged(step == Step.UPGRADE_WITH_ALARM);
             case BACKUP -> tested.run(Build.KV_BACKUP, "verify", backUp().file());
@@ -87,7 +87,7 @@ final class Operator {
         cluster.start(cluster.members);
         Applications.enableAuthentication(any());
         for (Member member : cluster.members) {
-            call(member, ANONYMOUS, "GET /readyz"); // a linearizable read, after which it accepts logins
+            call(member, ANONYMOUS, "GET /readyz"); // After this linearizable read, the member accepts logins.
         }
     }
 
@@ -106,7 +106,10 @@ final class Operator {
         }
     }
 
-    /** 61e5d5b5 gives each member that it restores separately a token key of its own. */
+    /**
+     * Upgrades a cluster whose stores differ. Release 61e5d5b5 causes this by giving each separately restored member
+     * its own token key.
+     */
     private void upgradeDiverged(boolean hasAlarm) throws Exception {
         restoreEach(backUp());
         if (hasAlarm) {
@@ -262,7 +265,7 @@ final class Operator {
         return member;
     }
 
-    /** No write may be lost, because the survivor has served all of them. */
+    /** Forces a new cluster from one survivor. No write may be lost, because the survivor has applied all of them. */
     private void forceNewCluster(boolean withTool) throws Exception {
         Member survivor = any();
         List<String> lost = new ArrayList<>();
@@ -279,7 +282,7 @@ final class Operator {
             call(survivor, ANONYMOUS, "GET /readyz");
             survivor.stop();
         }
-        cluster.start(List.of(survivor)); // with its usual flags, which still list the lost members
+        cluster.start(List.of(survivor)); // The survivor's usual flags still list the lost members.
         cluster.members.retainAll(List.of(survivor));
         check();
         growTo(SIZE);
@@ -307,7 +310,7 @@ final class Operator {
         tested.run(Build.KVCTL, concat(connection(member), arguments));
     }
 
-    /** Unlike kvctl, it also sends its request to a member without a leader. */
+    /** Runs etcdctl, which unlike kvctl also sends its request to a member that has no leader. */
     private void etcdctl(Member member, String... arguments) throws IOException, InterruptedException {
         Shell.run(concat(connection(member), concat(arguments, "etcdctl")));
     }

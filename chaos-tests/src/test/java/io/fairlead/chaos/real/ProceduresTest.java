@@ -63,7 +63,7 @@ class ProceduresTest {
         } catch (Exception | AssertionError e) {
             String message = "seed %d failed in step %d of %s, with logs in %s: %s"
                     .formatted(seed, done + 1, steps, directory, e);
-            System.out.println(message); // Many seeds may follow.
+            System.out.println(message); // Print the failure now, because the remaining seeds may take long.
             throw new AssertionError(message, e);
         } finally {
             cluster.killAll();
@@ -74,7 +74,8 @@ class ProceduresTest {
     private static List<String> options(List<Step> steps) {
         List<String> options = new ArrayList<>();
         boolean startsWithRelease = steps.get(0) == Step.START_4C4A150 || steps.get(0) == Step.START_61E5D5B5;
-        if (HOST.equals(LOOPBACK) && startsWithRelease) { // Both block loopback addresses by default.
+        // Both earlier releases block probes of loopback addresses by default.
+        if (HOST.equals(LOOPBACK) && startsWithRelease) {
             options.add("--registry-check-allow=" + LOOPBACK);
         }
         if (steps.contains(Step.STALLED_BACKUP)) {

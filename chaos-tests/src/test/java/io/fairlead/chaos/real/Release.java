@@ -18,7 +18,7 @@ enum Release {
         this.commit = commit;
     }
 
-    /** The directory with its jars. Skips the test if it is missing. */
+    /** Returns the directory with this release's jars. Skips the test if the directory is missing. */
     Path jars() {
         Path jars = Path.of(System.getProperty("released.level" + level, "target/released-" + commit));
         assumeTrue(Files.isDirectory(jars), () -> jars + " is missing: .ci/fixtures builds it from the history");

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A gRPC client that requests a backup and reads none of it, while another one writes more than the quota. */
 final class StalledDownload {
-    /** The default quota would take minutes to fill. */
+    /** A small storage quota, because the default would take minutes to fill. */
     static final int QUOTA_BYTES = 16 << 20;
 
     private static final int VALUE_BYTES = 256 << 10;
@@ -26,7 +26,7 @@ final class StalledDownload {
     private StalledDownload() {}
 
     static void assertWritesContinue(Member member, Tls tls) throws Exception {
-        overwrite(member, QUOTA_BYTES / 3); // more than the buffers of a connection hold
+        overwrite(member, QUOTA_BYTES / 3); // Makes the backup larger than the connection's buffers.
         Vertx vertx = Vertx.vertx();
         try {
             HttpClient client = vertx.createHttpClient(new HttpClientOptions()
@@ -49,7 +49,7 @@ final class StalledDownload {
         } finally {
             vertx.close().await();
         }
-        // Later steps would be slow with this much history.
+        // Compact the large values, which would slow down later steps.
         call(member, "DELETE /v1/kv/large");
         var revision = json(member, "POST /v3/kv/put {'key':'eA=='}").requiredAt("/header/revision");
         call(member, "POST /v3/kv/compaction {'revision':" + revision + "}");

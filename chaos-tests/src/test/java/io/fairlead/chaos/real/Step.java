@@ -13,7 +13,7 @@ enum Step {
     UPGRADE,
     /** The old release restores the members one by one before the upgrade, so that their stores differ. */
     UPGRADE_DIVERGED,
-    /** The same, after the old release has raised the CORRUPT alarm. */
+    /** Upgrades a cluster with diverged stores after the old release has raised the CORRUPT alarm. */
     UPGRADE_WITH_ALARM,
     BACKUP,
     BACKUP_OF_WIPED_MEMBER,
@@ -33,7 +33,10 @@ enum Step {
 
     private static final int LENGTH = 4;
 
-    /** The opening and the step after it rotate with the seed, so any 15 consecutive seeds have every step. */
+    /**
+     * Generates the steps for a seed. The initial steps rotate with the seed, so that any 15 consecutive seeds cover
+     * every step.
+     */
     static List<Step> sequence(long seed) {
         List<Step> steps = new ArrayList<>(
                 switch (Math.floorMod(seed, 8)) {
@@ -50,7 +53,7 @@ enum Step {
             steps.add(choices.get(random.nextInt(choices.size())));
         }
         if (steps.contains(RESTORE_OLDEST)) {
-            steps.add(1, BACKUP); // before an upgrade, so that the old release writes it
+            steps.add(1, BACKUP); // Back up before any upgrade, so that the old release writes the file.
         }
         return steps;
     }

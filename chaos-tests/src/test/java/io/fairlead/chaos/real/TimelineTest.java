@@ -3,11 +3,17 @@ package io.fairlead.chaos.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.chaos.check.Operation.Outcome;
+import io.fairlead.chaos.check.Verdict;
+import io.fairlead.chaos.report.ExperimentPage;
+import io.fairlead.chaos.report.ExperimentSummary;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader dies at 1.0 s: the last call before it is answered at 0.9 s, the first one after it at 1.3 s. */
+/** Tests a timeline in which the leader fails at 1.0 s, and no call succeeds between 0.9 s and 1.3 s. */
 class TimelineTest {
     private final Timeline timeline = new Timeline(Duration.ofMillis(100));
 
@@ -23,18 +29,54 @@ class TimelineTest {
         timeline.add(began * 1_000_000, ended * 1_000_000, outcome);
     }
 
-    private Duration gap(long from, long to) {
-        return timeline.longestGap(from * 1_000_000, to * 1_000_000);
+    private static Fault faultBetween(long fromMillis, long toMillis) {
+        return new Fault("kill", "kills members", fromMillis * 1_000_000, toMillis * 1_000_000);
+    }
+
+    /** Adds an outage from 1.31 s to 5.25 s, which has no majority from 1.4 s to 5.0 s. */
+    private Fault recordMajorityLoss() {
+        timeline.recordMajority(1_400_000_000L, false);
+        timeline.recordMajority(2_000_000_000L, false);
+        timeline.recordMajority(5_000_000_000L, true);
+        timeline.recordMajority(5_100_000_000L, true);
+        call(5_200, 5_250, Outcome.OK);
+        return faultBetween(1_350, 4_000);
+    }
+
+    @Test
+    void outage_is_split_where_the_majority_is_lost_and_regained() {
+        assertThat(timeline.outagesDuring(recordMajorityLoss()))
+                .containsExactly(
+                        new Timeline.Outage(1_310_000_000L, 1_400_000_000L, true),
+                        new Timeline.Outage(1_400_000_000L, 5_000_000_000L, false),
+                        new Timeline.Outage(5_000_000_000L, 5_250_000_000L, true));
+    }
+
+    @Test
+    void summary_and_html_report_separate_outages_with_and_without_a_majority() {
+        List<Fault> faults = List.of(faultBetween(1_000, 1_200), recordMajorityLoss());
+        Map<String, Verdict> verdicts = Map.of("linearizability", new Verdict.Linearizable(5));
+        Report report = new Report(timeline, faults, Map.of(), 2, verdicts, List.of(), Path.of("unused"));
+
+        assertThat(ExperimentSummary.of(report))
+                .contains(
+                        "kill: injected 2 times",
+                        "outage with a majority available: in 2 of 2, median 400 ms, max 400 ms",
+                        "outage without a majority (expected): in 1 of 2, median 3,600 ms, max 3,600 ms",
+                        "linearizability: passed");
+        assertThat(new ExperimentPage("title", report).html())
+                .contains("<td>400 ms</td><td>0 ms</td>", "<td>250 ms</td><td>3,600 ms</td>", "250 ms with a majority")
+                .containsOnlyOnce("<rect class=\"no-majority\"");
     }
 
     @Test
     void a_fault_has_the_gap_that_it_falls_into() {
-        assertThat(gap(1_000, 2_000)).isEqualTo(Duration.ofMillis(400));
+        assertThat(timeline.longestOutage(faultBetween(1_000, 2_000), true)).isEqualTo(Duration.ofMillis(400));
     }
 
     @Test
     void what_clients_do_between_calls_is_no_gap() {
-        assertThat(gap(1_301, 2_000)).isZero();
+        assertThat(timeline.outagesDuring(faultBetween(1_301, 2_000))).isEmpty();
     }
 
     @Test

@@ -72,7 +72,7 @@ final class UpgradeLoad {
                     try {
                         step.run(numbers.getAndIncrement());
                     } catch (IOException | KeeperException.ConnectionLossException memberIsRestarting) {
-                        // Nothing was acknowledged.
+                        // The write was not acknowledged, so it is not verified later.
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     } catch (KeeperException | RuntimeException e) {

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members of the released build and of this one, side by side, while clients go on. */
+/** Tests clusters that mix members of the released build and the current build. */
 @Tag("extended")
 class UpgradeTest {
-    /** Where CI puts the jars of the released build. */
+    /** The directory in which CI puts the jars of the released build. */
     private static final Path RELEASED = Path.of(System.getProperty("released", "target/released"));
 
     private static final Duration DURATION = Duration.ofSeconds(20);
@@ -48,7 +48,7 @@ class UpgradeTest {
         return new Plan(3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, DURATION, seed);
     }
 
-    /** Its store has parts that the released build does not know. */
+    /** An upgraded store contains data that the released build cannot read. */
     @Test
     void one_that_was_upgraded_does_not_go_back_says_why_and_loses_nothing(@TempDir Path directory) throws Exception {
         try (Cluster cluster = new Cluster(directory, plan(1))) {

@@ -92,7 +92,8 @@ class SpaceTimePageTest {
         at(30, () -> trace.becomes(1, Trace.State.DOWN, "CRASHES:", "why"));
         at(40, () -> trace.add(2, "looks on", null));
         Document page = page();
-        assertThat(all(page, "line", "lane DOWN")).hasSize(2); // Before it started, and after it died.
+        // The member is down before its start and after its crash.
+        assertThat(all(page, "line", "lane DOWN")).hasSize(2);
         Element leads = all(page, "line", "lane LEADER").get(0);
         Element up = all(page, "line", "lane UP").get(0);
         assertThat(number(up, "y2")).isEqualTo(number(leads, "y1"));

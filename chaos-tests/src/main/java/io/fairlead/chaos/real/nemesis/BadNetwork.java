@@ -7,7 +7,7 @@ import io.fairlead.chaos.real.Network;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Makes what members send each other late, by a time that differs from packet to packet; some of it very late. */
+/** Adds delay, jitter and packet loss to the traffic between members. */
 final class BadNetwork extends NetworkNemesis {
     private static final int MAX_DELAY_MILLIS = 50;
     private static final int MAX_JITTER_MILLIS = 100;
@@ -24,7 +24,7 @@ final class BadNetwork extends NetworkNemesis {
                 network.link(from, to).slow(delay, jitter, loss);
             }
         }
-        return delay + " to " + (delay + jitter) + " ms late, " + loss + " % lost";
+        return "delays packets by " + delay + " to " + (delay + jitter) + " ms and drops " + loss + "%";
     }
 
     @Override

@@ -16,13 +16,15 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Sets wall clocks ahead or back, as somebody with a wrong idea of the time does; or lets all clocks of members run too fast or
- * too slowly, timers included.
+ * Shifts the wall clocks of members forward or back, or makes all their clocks and timers run too fast or too slowly.
  */
 final class Clocks implements Nemesis {
     private static final int MAX_SECONDS = 300;
 
-    /** Whoever runs at the one speed and whoever runs at the true one differ by a tenth, and so with the other. */
+    /**
+     * The maximum clock drift in parts per thousand. Both limits keep a skewed clock and a correct clock within a
+     * factor of 1.1.
+     */
     private static final int MAX_FASTER = 100;
 
     private static final int MAX_SLOWER = 90;
@@ -32,7 +34,7 @@ final class Clocks implements Nemesis {
     @Override
     public Optional<String> prepare(Cluster cluster) throws Exception {
         if (!cluster.isOnJava()) {
-            return Optional.of("programs in Go ask the kernel for the time themselves");
+            return Optional.of("Go programs bypass libc, so their clocks cannot be changed");
         }
         Optional<String> obstacle = Shell.lacks("cc");
         if (obstacle.isPresent()) {
@@ -56,11 +58,11 @@ final class Clocks implements Nemesis {
         if (random.nextBoolean()) {
             int seconds = random.nextInt(-MAX_SECONDS, MAX_SECONDS + 1);
             set(chosen, Duration.ofSeconds(seconds), 0);
-            return String.format(Locale.ROOT, "sets the clocks of %s by %+d s", Victims.names(chosen), seconds);
+            return String.format(Locale.ROOT, "shifts the clocks of %s by %+d s", Victims.names(chosen), seconds);
         }
         int faster = random.nextInt(-MAX_SLOWER, MAX_FASTER + 1);
         set(chosen, Duration.ZERO, faster);
-        return String.format(Locale.ROOT, "lets the clocks of %s gain %+d s in 1000 s", Victims.names(chosen), faster);
+        return String.format(Locale.ROOT, "makes the clocks of %s drift by %+d ms/s", Victims.names(chosen), faster);
     }
 
     private void set(List<Member> members, Duration wrong, int faster) {

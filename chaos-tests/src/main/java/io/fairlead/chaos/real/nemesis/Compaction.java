@@ -6,7 +6,7 @@ import io.fairlead.chaos.real.Nemesis;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 
-/** Has old revisions forgotten, up to one that is not long ago, and the room given back. */
+/** Compacts the key history up to a recent revision, and defragments the store. */
 final class Compaction implements Nemesis {
     private static final int KEPT = 100;
 
@@ -17,13 +17,13 @@ final class Compaction implements Nemesis {
         try {
             member.gateway().post("/v3/kv/compaction", "{\"revision\":" + revision + ",\"physical\":true}");
             member.gateway().post("/v3/maintenance/defragment", "{}");
-            return "compacts up to " + revision;
+            return "compacts up to revision " + revision;
         } catch (IOException e) {
-            return "does not compact up to " + revision + ": " + e.getMessage();
+            return "fails to compact up to revision " + revision + ": " + e.getMessage();
         }
     }
 
-    /** There is nothing to undo. */
+    /** Does nothing, because a compaction cannot be undone. */
     @Override
     public void heal(Cluster cluster) {}
 }

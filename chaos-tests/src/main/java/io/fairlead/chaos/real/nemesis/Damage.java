@@ -16,13 +16,16 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Changes bits in a file of a member that is down, or cuts it off. The member may mend that from its peers, or refuse to
- * start; then it is replaced.
+ * Kills a member, and flips bits in one of its files or truncates it. The member may repair itself from its peers. If
+ * it refuses to start, it is replaced.
  */
 final class Damage implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int MAX_BITS = 8;
-    /** What nobody reads would stay damaged until the next comparison, and another member may be damaged by then. */
+    /**
+     * Enables the corruption check at startup. Otherwise unread data would stay corrupt until the next periodic check,
+     * when a second member may be corrupt too.
+     */
     private static final Map<String, String> COMPARES = Map.of("ETCD_INITIAL_CORRUPT_CHECK", "true");
 
     private final List<Member> damaged = new ArrayList<>();
@@ -36,13 +39,13 @@ final class Damage implements Nemesis {
         damaged.add(chosen);
         List<Path> files = filesOf(chosen);
         if (files.isEmpty()) {
-            return "finds nothing to damage on " + chosen;
+            return "finds no file to corrupt on " + chosen;
         }
         Path file = files.get(random.nextInt(files.size()));
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             if (random.nextInt(4) == 0) {
                 bytes.setLength(random.nextLong(bytes.length()));
-                return "cuts off " + chosen + "'s " + chosen.data().relativize(file);
+                return "truncates " + chosen + "'s " + chosen.data().relativize(file);
             }
             for (int i = 0; i < 1 + random.nextInt(MAX_BITS); i++) {
                 long place = random.nextLong(bytes.length());
@@ -51,7 +54,7 @@ final class Damage implements Nemesis {
                 bytes.seek(place);
                 bytes.write(value ^ (1 << random.nextInt(8)));
             }
-            return "changes bits in " + chosen + "'s " + chosen.data().relativize(file);
+            return "flips bits in " + chosen + "'s " + chosen.data().relativize(file);
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Leaves members no room to write, which may end them; in the end there is room again, and they are started. */
+/** Fills the disks of members, which may make them exit. Healing frees the space and restarts them. */
 final class FullDisk implements Nemesis {
     @Override
     public Optional<String> prepare(Cluster cluster) throws Exception {

@@ -6,7 +6,7 @@ import io.fairlead.chaos.real.Nemesis;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Ends processes without a warning, and starts them again. */
+/** Kills members with SIGKILL. Healing restarts them. */
 final class Kill implements Nemesis {
     private final Victims victims;
 

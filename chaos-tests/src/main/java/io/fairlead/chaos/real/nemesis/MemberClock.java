@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The clocks of one member, which a library in C gives it: {@code clock.c} among the resources. Both read the same file; what
- * stands where in it is said there.
+ * Controls one member's clocks through a preloaded C library. The two communicate through a memory-mapped file, whose
+ * layout is described in the resource {@code clock.c}.
  */
 final class MemberClock {
     private static final int SETTINGS = 1_024;
@@ -25,7 +25,10 @@ final class MemberClock {
     private static final int BYTES = Long.BYTES * (1 + SETTINGS * LONGS_OF_SETTING);
     private static final int PERMILLE = 1_000;
 
-    /** A new setting counts a little later, so that nobody who still has the old one has gone beyond that moment. */
+    /**
+     * The delay before a new clock setting takes effect, so that no thread applies the old setting to a time after the
+     * switch.
+     */
     private static final long NOTICE_NANOS = 100_000_000;
 
     private final LongBuffer file;
@@ -39,9 +42,9 @@ final class MemberClock {
     }
 
     /**
-     * Makes the library.
+     * Compiles the clock library and returns its path.
      *
-     * @throws IOException with the words of the compiler, if there is one and it cannot
+     * @throws IOException with the compiler's output if compilation fails
      */
     static Path library(Path directory) throws IOException, InterruptedException {
         Files.createDirectories(directory);
@@ -54,7 +57,9 @@ final class MemberClock {
         return library;
     }
 
-    /** Gives a member clocks from its next start on; they are right until they are set. */
+    /**
+     * Preloads the clock library from the member's next start. The clocks are accurate until {@link #set} is called.
+     */
     static MemberClock of(Member member, Path library) throws IOException {
         Path path = member.log().resolveSibling(member + ".clock");
         try (FileChannel channel =
@@ -67,13 +72,14 @@ final class MemberClock {
     }
 
     /**
-     * Sets the wall clock, and how fast both run. The monotonic one keeps what it has gained.
+     * Sets the offset of the wall clock and the drift of both clocks. The monotonic clock keeps its accumulated drift.
      *
      * @param wrong how far the wall clock is ahead of the true time
-     * @param faster by how many thousandths they run too fast
+     * @param faster the drift, in parts per thousand
      */
     void set(Duration wrong, int faster) {
-        long moment = System.nanoTime() + NOTICE_NANOS; // On Linux that is the clock that the library asks.
+        // On Linux, nanoTime reads the same monotonic clock as the C library.
+        long moment = System.nanoTime() + NOTICE_NANOS;
         ahead += (moment - since) * permille / PERMILLE;
         since = moment;
         newest++;

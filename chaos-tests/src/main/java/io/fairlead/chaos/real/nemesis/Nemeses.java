@@ -4,63 +4,63 @@ import io.fairlead.chaos.real.Nemesis;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** The nemeses by their names. */
+/** The faults that {@code --nemesis} can select. */
 public enum Nemeses {
-    /** SIGKILL for the leader, one, a majority or all. */
+    /** Kills the leader, one member, a majority or all members with SIGKILL. */
     KILL(() -> new Kill(Victims.ANY)),
-    /** SIGKILL for the leader. */
+    /** Kills the leader with SIGKILL. */
     KILL_LEADER(() -> new Kill(Victims.LEADER)),
-    /** SIGSTOP for the leader, one, a majority or all. */
+    /** Suspends the leader, one member, a majority or all members with SIGSTOP. */
     PAUSE(() -> new Pause(Victims.ANY)),
-    /** A network in any of the shapes below. */
+    /** Partitions the network in a randomly chosen topology. */
     PARTITION(() -> new Partition(Shape.values())),
-    /** One member alone, most often the leader. */
+    /** Isolates one member, usually the leader. */
     PARTITION_ONE(() -> new Partition(Shape.ALONE)),
-    /** A minority apart from the others. */
+    /** Separates a minority from the majority. */
     PARTITION_HALVES(() -> new Partition(Shape.HALVES)),
-    /** One member that hears and is not heard, or the reverse. */
+    /** Lets one member only receive, or only send. */
     PARTITION_ONE_WAY(() -> new Partition(Shape.MUTE, Shape.DEAF)),
-    /** Two halves and one member that sees both. */
+    /** Splits the cluster into two halves, with one member connected to both. */
     PARTITION_BRIDGE(() -> new Partition(Shape.BRIDGE)),
-    /** Members that see their neighbours only. */
+    /** Connects each member only to its two neighbors in a ring. */
     PARTITION_RING(() -> new Partition(Shape.RING)),
-    /** Delay, jitter and loss between members. */
+    /** Adds delay, jitter and packet loss between members. */
     BAD_NETWORK(BadNetwork::new),
-    /** The leader hands over. */
+    /** Transfers leadership to another member. */
     TRANSFER(Transfer::new),
-    /** Old revisions are forgotten, and the store is defragmented. */
+    /** Compacts old revisions and defragments the store. */
     COMPACT(Compaction::new),
-    /** All members are stopped and started again, one after the other. */
+    /** Performs a rolling restart. */
     RESTART(() -> new Restart(false)),
-    /** The same, and they come back with a newer build. */
+    /** Performs a rolling upgrade to a newer build. */
     UPGRADE(() -> new Restart(true)),
     /** A member loses its disk, and is replaced. */
     REPLACE(Replacement::new),
-    /** Bits change, or are missing, in a file of a member. */
+    /** Flips bits in one of a member's files, or truncates it. */
     DAMAGE(Damage::new),
-    /** A backup is saved, and a new cluster made of it. */
+    /** Saves a backup and restores it into a new cluster. */
     RESTORE(Restoration::new),
-    /** Members end, and with them whatever was not synced. */
+    /** Simulates a power failure, in which members lose their unsynced data. */
     POWER_LOSS(PowerLoss::new),
-    /** There is no room to write. */
+    /** Fills the disks of members. */
     FULL_DISK(FullDisk::new),
-    /** Every sync takes a fifth of a second. */
+    /** Delays every disk sync by 200 ms. */
     SLOW_DISK(() -> new Syscalls("slows the disks", "fsync,fdatasync:delay_enter=200000", false)),
-    /** A sync fails. */
+    /** Makes a disk sync fail with an I/O error. */
     FAILING_SYNC(() -> new Syscalls("fails a sync", "fsync,fdatasync:error=EIO:when=1", true)),
-    /** Clocks show another time, or run at another speed. */
+    /** Shifts the clocks of members, or changes their speed. */
     CLOCK(Clocks::new),
-    /** No fault. */
+    /** Injects no fault. */
     NONE(NoFault::new);
 
-    @SuppressWarnings("ImmutableEnumChecker") // a constructor
+    @SuppressWarnings("ImmutableEnumChecker") // The supplier is stateless.
     private final Supplier<Nemesis> nemesis;
 
     Nemeses(Supplier<Nemesis> nemesis) {
         this.nemesis = nemesis;
     }
 
-    /** One for an experiment. */
+    /** Creates a new nemesis for one experiment. */
     public Nemesis create() {
         return nemesis.get();
     }

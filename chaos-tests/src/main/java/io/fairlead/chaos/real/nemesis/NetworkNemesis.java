@@ -7,13 +7,13 @@ import io.fairlead.chaos.real.Network;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Does harm to the network between the members. */
+/** The base class of nemeses that disrupt the network between members. */
 abstract class NetworkNemesis implements Nemesis {
     @Override
     public final Optional<String> prepare(Cluster cluster) {
         return cluster.network().isPresent()
                 ? Optional.empty()
-                : Optional.of("without /proc/net nobody knows from which member a connection comes");
+                : Optional.of("/proc/net is needed to identify the member that opened a connection");
     }
 
     @Override
@@ -28,6 +28,6 @@ abstract class NetworkNemesis implements Nemesis {
         cluster.network().orElseThrow().links().forEach(this::heal);
     }
 
-    /** Undoes what this nemesis does to a link; others may be at work on it, too. */
+    /** Removes this nemesis's fault from a link, and leaves the faults of other nemeses in place. */
     abstract void heal(Link link);
 }

@@ -7,16 +7,16 @@ import io.fairlead.chaos.real.Network;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Cuts members off from each other, though not from their clients. */
+/** Partitions members from each other. Clients can still reach all members. */
 final class Partition extends NetworkNemesis {
     private final List<Shape> shapes;
 
-    /** Takes one of these shapes at a time. */
+    /** Creates a nemesis that picks one of the given topologies for each partition. */
     Partition(Shape... shapes) {
         this.shapes = List.of(shapes);
     }
 
-    /** More often than not the leader is in the worst place. */
+    /** Partitions the network. Usually the leader is placed on the isolated or minority side. */
     @Override
     String strike(Cluster cluster, Network network, RandomGenerator random) throws InterruptedException {
         List<Member> all = cluster.shuffled(random);

@@ -6,7 +6,7 @@ import io.fairlead.chaos.real.Nemesis;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Stops processes where they are, and lets them go on as if no time had passed. */
+/** Suspends member processes with SIGSTOP. Healing resumes them. */
 final class Pause implements Nemesis {
     private final Victims victims;
 

@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Ends members with their file systems: what they had not synced is gone. */
+/** Simulates a power failure: kills members and discards the data that they had not synced. */
 final class PowerLoss implements Nemesis {
     @Override
     public Optional<String> prepare(Cluster cluster) throws Exception {
         return cluster.useVolumes();
     }
 
-    /** All at once more often than not: what a majority keeps, the others get back. */
+    /**
+     * Usually cuts the power of all members at once, because a surviving majority would hide lost data by replicating
+     * it again.
+     */
     @Override
     public String strike(Cluster cluster, RandomGenerator random) throws Exception {
         List<Member> chosen = random.nextBoolean() ? cluster.members() : Victims.ANY.choose(cluster, random);

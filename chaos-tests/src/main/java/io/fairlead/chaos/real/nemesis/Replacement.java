@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** A member loses its disk; its operator takes it out of the cluster, and adds it as a new one. */
+/** Simulates the loss of a member's disk. Healing removes the member from the cluster and adds it as a new member. */
 final class Replacement implements Nemesis {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -39,7 +39,7 @@ final class Replacement implements Nemesis {
         lost.clear();
     }
 
-    /** Takes a member out, and adds it anew without data. */
+    /** Removes a member from the cluster, and adds it again with an empty data directory. */
     static void replace(Cluster cluster, Member member) throws IOException, InterruptedException {
         member.kill();
         member.wipe();
@@ -59,7 +59,7 @@ final class Replacement implements Nemesis {
             return isListed;
         };
         if (!isOut.holdsWithin(PATIENCE) || !isBack.holdsWithin(PATIENCE)) {
-            throw new IllegalStateException("the cluster does not let " + member + " be replaced");
+            throw new IllegalStateException("timed out replacing member " + member);
         }
         member.joins();
         member.start();

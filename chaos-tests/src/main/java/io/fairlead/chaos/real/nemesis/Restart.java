@@ -11,15 +11,18 @@ import java.util.random.RandomGenerator;
 
 /** Restarts one member after the other, as for an upgrade. */
 final class Restart implements Nemesis {
-    /** Other faults may keep a member from serving. */
+    /**
+     * How long to wait for a restarted member. The wait is bounded because a concurrent fault may keep the member
+     * unavailable.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final boolean upgrades;
 
     /**
-     * Rolls over the cluster.
+     * Creates a nemesis for rolling restarts.
      *
-     * @param upgrades if members come back with the newer build
+     * @param upgrades whether members restart with the newer build
      */
     Restart(boolean upgrades) {
         this.upgrades = upgrades;
@@ -28,7 +31,7 @@ final class Restart implements Nemesis {
     @Override
     public Optional<String> prepare(Cluster cluster) {
         return upgrades && cluster.upgrade().isEmpty()
-                ? Optional.of("there is no other build to begin with: --from names one")
+                ? Optional.of("no earlier build to upgrade from: specify one with --from")
                 : Optional.empty();
     }
 
@@ -43,11 +46,11 @@ final class Restart implements Nemesis {
             Condition serves = member::isServing;
             isWell &= serves.holdsWithin(PATIENCE);
         }
-        return (upgrades ? "upgrades" : "restarts") + " everybody in turn"
-                + (isWell ? "" : ", though other faults keep them from serving");
+        return (upgrades ? "upgrades" : "restarts") + " all members in turn"
+                + (isWell ? "" : "; not all became ready in time");
     }
 
-    /** There is nothing to undo. */
+    /** Does nothing, because all members have already been restarted. */
     @Override
     public void heal(Cluster cluster) {}
 }

@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves a backup, whatever else is broken, and makes a cluster of it when all is well again: that one must hold what was there
- * at the backup's revision. No client notices.
+ * Saves a backup, possibly during another fault, and restores it into a separate cluster after healing. The restored
+ * keys must equal the original cluster's keys at the backup's revision. Clients are not affected.
  */
 final class Restoration implements Nemesis {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -39,7 +39,7 @@ final class Restoration implements Nemesis {
     public Optional<String> prepare(Cluster cluster) {
         return cluster.isOnJava()
                 ? Shell.lacks("etcdctl", "timeout")
-                : Optional.of("what an etcd restores is the business of its own tests");
+                : Optional.of("restoring is not supported with --target etcd");
     }
 
     @Override
@@ -49,7 +49,7 @@ final class Restoration implements Nemesis {
                 return save(cluster, member);
             }
         }
-        return "finds nobody who could save a backup";
+        return "finds no running member to back up";
     }
 
     private String save(Cluster cluster, Member member) throws IOException, InterruptedException {
@@ -66,7 +66,7 @@ final class Restoration implements Nemesis {
             backup = file;
             return "saves a backup of " + member;
         } catch (IOException e) {
-            return "finds that " + member + " gives no backup";
+            return "fails to save a backup of " + member;
         }
     }
 
@@ -89,12 +89,14 @@ final class Restoration implements Nemesis {
         }
     }
 
-    /** Whoever answers questions in JSON. */
+    /** Posts a JSON request to a member or a cluster. */
     private interface Answering {
         JsonNode ask(String path, String body) throws IOException, InterruptedException;
     }
 
-    /** What was there at a revision; missing if that has been compacted meanwhile, or nobody answers. */
+    /**
+     * Reads all keys at a revision. Returns a missing node if the revision has been compacted or no member responds.
+     */
     private static JsonNode keys(Answering members, long revision) throws InterruptedException {
         JsonNode[] found = {MissingNode.getInstance()};
         Condition isKnown = () -> {
@@ -108,7 +110,10 @@ final class Restoration implements Nemesis {
         return isKnown.holdsWithin(PATIENCE) ? found[0] : MissingNode.getInstance();
     }
 
-    /** A request for every key; a zero byte stands for the first one, and as the end for none. */
+    /**
+     * Builds a range request for all keys, which etcd's API expresses as a zero byte for both the key and the range
+     * end.
+     */
     private static String all(long revision) {
         return "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"revision\":" + revision + "}";
     }
@@ -125,9 +130,9 @@ final class Restoration implements Nemesis {
         restored.gateway().askAs(cluster.user());
         JsonNode found = keys(restored.gateway()::post, revision);
         if (found.isMissingNode()) {
-            differences.add(restored + " does not say what there is at revision " + revision);
+            differences.add(restored + " did not return its keys at revision " + revision);
         } else if (!found.equals(expected)) {
-            differences.add(restored + " has other keys than there were at revision " + revision);
+            differences.add(restored + " differs from the original cluster at revision " + revision);
         }
         restored.kill();
     }
@@ -135,7 +140,7 @@ final class Restoration implements Nemesis {
     @Override
     public Map<String, Verdict> verdicts() {
         return Map.of(
-                "restored clusters hold what was there",
+                "restored backups match the original data",
                 differences.isEmpty()
                         ? new Verdict.Linearizable(compared)
                         : new Verdict.NotLinearizable(String.join("; ", differences)));

@@ -4,39 +4,39 @@ import io.fairlead.chaos.real.Member;
 import io.fairlead.chaos.real.Network;
 import java.util.List;
 
-/** How a network falls apart. */
+/** The topologies of a network partition. */
 enum Shape {
-    /** One is alone. */
+    /** One member is isolated from all others. */
     ALONE {
         @Override
         String cut(Network network, List<Member> all) {
             return halves(network, all, 1);
         }
     },
-    /** A minority is apart from the others. */
+    /** A minority is separated from the majority. */
     HALVES {
         @Override
         String cut(Network network, List<Member> all) {
             return halves(network, all, all.size() / 2);
         }
     },
-    /** Nobody hears one, which hears all. */
+    /** One member can receive but not send. */
     MUTE {
         @Override
         String cut(Network network, List<Member> all) {
             network.cut(all.subList(0, 1), all.subList(1, all.size()));
-            return "nobody hears " + all.get(0);
+            return "blocks all messages from " + all.get(0);
         }
     },
-    /** One hears nobody, though all hear it. */
+    /** One member can send but not receive. */
     DEAF {
         @Override
         String cut(Network network, List<Member> all) {
             network.cut(all.subList(1, all.size()), all.subList(0, 1));
-            return all.get(0) + " hears nobody";
+            return "blocks all messages to " + all.get(0);
         }
     },
-    /** Two halves that do not see each other, and one that sees them both. */
+    /** Two halves cannot reach each other, but one member reaches both. */
     BRIDGE {
         @Override
         String cut(Network network, List<Member> all) {
@@ -44,10 +44,11 @@ enum Shape {
             List<Member> left = all.subList(0, middle);
             List<Member> right = all.subList(middle + 1, all.size());
             between(network, left, right);
-            return Victims.names(left) + " | " + Victims.names(right) + " with " + all.get(middle) + " between them";
+            return "separates " + Victims.names(left) + " from " + Victims.names(right) + "; " + all.get(middle)
+                    + " reaches both sides";
         }
     },
-    /** Each sees its neighbours only; with five everybody sees a majority, and no two see the same. */
+    /** Each member reaches only its neighbors. With five members, each reaches a different majority. */
     RING {
         @Override
         String cut(Network network, List<Member> all) {
@@ -57,15 +58,15 @@ enum Shape {
                     between(network, all.subList(i, i + 1), all.subList(other, other + 1));
                 }
             }
-            return "a ring of " + all;
+            return "connects only neighbors in the ring " + all;
         }
     };
 
     /**
-     * Cuts.
+     * Cuts the links that this topology excludes.
      *
-     * @param all the members; who is special in a shape comes first
-     * @return what the network is like now
+     * @param all the members, starting with those to isolate
+     * @return a description of the partition
      */
     abstract String cut(Network network, List<Member> all);
 
@@ -73,7 +74,7 @@ enum Shape {
         List<Member> few = all.subList(0, size);
         List<Member> many = all.subList(size, all.size());
         between(network, few, many);
-        return Victims.names(few) + " | " + Victims.names(many);
+        return "separates " + Victims.names(few) + " from " + Victims.names(many);
     }
 
     private static void between(Network network, List<Member> these, List<Member> those) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** Has strace stand between a member and the system, and change what becomes of some of its calls. */
+/** Attaches strace to members to delay or fail some of their system calls. */
 final class Syscalls implements Nemesis {
     private static final long PATIENCE_SECONDS = 10;
 
@@ -20,11 +20,11 @@ final class Syscalls implements Nemesis {
     private final List<Process> tracers = new ArrayList<>();
 
     /**
-     * One kind of harm.
+     * Creates a nemesis for one system call fault.
      *
-     * @param what it is, for people
-     * @param injection the same in strace's words
-     * @param isFatal if a member should rather end than go on
+     * @param what the description for the report
+     * @param injection the value of strace's {@code inject} option
+     * @param isFatal whether a member is expected to exit because of the fault
      */
     Syscalls(String what, String injection, boolean isFatal) {
         this.what = what;
@@ -64,7 +64,10 @@ final class Syscalls implements Nemesis {
         return what + " of " + Victims.names(chosen);
     }
 
-    /** Strace lets go of a process when it is asked to end, but may wait for ever for one that has ended itself. */
+    /**
+     * Stops the strace processes and restarts members that exited. strace detaches on SIGTERM, but can hang if its
+     * target has exited, so it is killed after a timeout.
+     */
     @Override
     public void heal(Cluster cluster) throws Exception {
         for (Process tracer : tracers) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Tells the leader to hand over to another member. */
+/** Requests a leadership transfer to a random other member. */
 final class Transfer implements Nemesis {
     @Override
     public String strike(Cluster cluster, RandomGenerator random) throws Exception {
@@ -22,13 +22,13 @@ final class Transfer implements Nemesis {
         String id = next.status().at("/header/member_id").asText();
         try {
             leader.get().gateway().post("/v3/maintenance/transfer-leadership", "{\"targetID\":\"" + id + "\"}");
-            return leader.get() + " hands over to " + next;
+            return leader.get() + " transfers leadership to " + next;
         } catch (IOException e) {
-            return leader.get() + " does not hand over to " + next + ": " + e.getMessage();
+            return leader.get() + " fails to transfer leadership to " + next + ": " + e.getMessage();
         }
     }
 
-    /** There is nothing to undo. */
+    /** Does nothing, because a leadership transfer needs no healing. */
     @Override
     public void heal(Cluster cluster) {}
 }

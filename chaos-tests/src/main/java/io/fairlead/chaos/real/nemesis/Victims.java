@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/** Who is struck. */
+/** Selects the members that a fault affects. */
 enum Victims {
-    /** Whoever leads; anybody if nobody does. */
+    /** Selects the leader, or a random member if there is no leader. */
     LEADER,
-    /** The leader, one member, a majority, or all. */
+    /** Randomly selects the leader, one member, a majority or all members. */
     ANY;
 
     List<Member> choose(Cluster cluster, RandomGenerator random) throws InterruptedException {

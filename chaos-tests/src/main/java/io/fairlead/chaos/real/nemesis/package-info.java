@@ -1,4 +1,4 @@
-/** What breaks a cluster; {@link io.fairlead.chaos.real.nemesis.Nemeses} has them all. They belong to one thread. */
+/** The fault injectors, which {@link io.fairlead.chaos.real.nemesis.Nemeses} lists. Each is confined to one thread. */
 @NullMarked
 package io.fairlead.chaos.real.nemesis;
 

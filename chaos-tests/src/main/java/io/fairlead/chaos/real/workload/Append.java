@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Transactions that append to several lists, and read them. New lists take the place of the old ones. */
+/** Runs transactions that append to and read several lists. The workload regularly moves on to new lists. */
 final class Append implements Workload {
     private static final int LISTS = 4;
     private static final int CALLS_OF_LISTS = 400;
@@ -24,7 +24,7 @@ final class Append implements Workload {
 
     private final AtomicLong calls = new AtomicLong();
 
-    /** A value to be appended, or 0 to read. */
+    /** One operation of a transaction: appends {@code value} to the list, or reads the list if the value is 0. */
     private record Step(String list, long value) {}
 
     @Override
@@ -54,7 +54,7 @@ final class Append implements Workload {
         return steps;
     }
 
-    /** The lists that change. */
+    /** Returns the new contents of the lists that the steps append to. */
     private static Map<String, String> appended(List<Step> steps, Map<String, String> before) {
         Map<String, String> changed = new LinkedHashMap<>();
         for (Step step : steps) {
@@ -66,7 +66,7 @@ final class Append implements Workload {
         return changed;
     }
 
-    /** As histories have it; a step sees what those before it have done. */
+    /** Converts the steps to the history format. Each read includes the transaction's earlier appends. */
     private static List<List<Object>> written(List<Step> steps, Map<String, String> before) {
         List<List<Object>> written = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
@@ -86,6 +86,11 @@ final class Append implements Workload {
             values.add(Long.parseLong(value));
         }
         return values;
+    }
+
+    @Override
+    public String checkName() {
+        return "strict serializability";
     }
 
     @Override

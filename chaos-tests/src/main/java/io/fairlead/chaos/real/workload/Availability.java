@@ -35,7 +35,7 @@ final class Availability implements Workload {
         restartGap();
     }
 
-    /** One for each member, and one that measures. */
+    /** Returns one writing client per member, plus one client that measures outages. */
     @Override
     public int clients(int requested) {
         return members + 1;
@@ -83,6 +83,11 @@ final class Availability implements Workload {
     public List<String> figures() {
         return List.of("longest time without a write while a majority was up: " + longest.toMillis() + " ms, until "
                 + longestEnd);
+    }
+
+    @Override
+    public String checkName() {
+        return "writes succeed while a majority is available";
     }
 
     @Override

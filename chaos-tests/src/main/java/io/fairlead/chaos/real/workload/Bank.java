@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Moves money between accounts, and counts it. */
+/** Transfers money between accounts, and reads all balances to check the total. */
 final class Bank implements Workload {
     private static final List<String> ACCOUNTS = List.of("b0", "b1", "b2", "b3", "b4");
     private static final int BALANCE = 100;
@@ -29,7 +29,7 @@ final class Bank implements Workload {
                             done -> Map.of())
                     .isPresent();
             if (!isOpen) {
-                throw new IllegalStateException("no accounts can be opened");
+                throw new IllegalStateException("could not create the accounts");
             }
         }
     }
@@ -68,7 +68,7 @@ final class Bank implements Workload {
         }
     }
 
-    /** Both accounts afterwards; none if there is too little. */
+    /** Returns the two balances after a transfer, or an empty map if the funds are insufficient. */
     private static Map<String, String> moved(Map<String, Integer> balances, String from, String to, int amount) {
         int left = balances.getOrDefault(from, 0) - amount;
         return left < 0
@@ -87,6 +87,11 @@ final class Bank implements Workload {
         try (Client client = session.connect()) {
             count(session, client.getKVClient());
         }
+    }
+
+    @Override
+    public String checkName() {
+        return "the total balance is preserved";
     }
 
     @Override

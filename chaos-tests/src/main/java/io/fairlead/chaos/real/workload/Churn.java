@@ -42,7 +42,7 @@ final class Churn implements Workload {
         var unused = ZooKeeperClients.servers(cluster);
     }
 
-    /** The first one only samples the resources. */
+    /** Adds one client, which only samples resource usage. */
     @Override
     public int clients(int requested) {
         return requested + 1;
@@ -83,7 +83,9 @@ final class Churn implements Workload {
         }
     }
 
-    /** Starts an instance of the current version, flaps it, and stops the oldest. */
+    /**
+     * Registers an instance of the current service version, toggles its status, and deregisters the oldest instance.
+     */
     private static void deploy(Session session, Deque<String> deployed, long round) throws Exception {
         String path = "/registry/v1/services/app" + session.number() + "-v" + round / INSTANCES_PER_SERVICE
                 + "/instances/i" + round;
@@ -128,7 +130,7 @@ final class Churn implements Workload {
         return done;
     }
 
-    /** Random text, so that its size does not depend on compression. */
+    /** Returns random text, so that the stored size does not depend on compression. */
     private String value(Session session) {
         byte[] bytes = new byte[VALUE_BYTES];
         session.random().nextBytes(bytes);
@@ -142,6 +144,11 @@ final class Churn implements Workload {
         List<String> lines = new ArrayList<>(resources.figures());
         lines.add("documents and znodes written: " + (writtenBytes.get() >> 20) + " MiB");
         return lines;
+    }
+
+    @Override
+    public String checkName() {
+        return "no request fails and resource usage is stable";
     }
 
     @Override

@@ -20,7 +20,9 @@ import java.util.function.Supplier;
  * themselves, so the registry may differ from what a client wants for a while, but must then agree with it.
  */
 abstract class ConnectedRegistrations implements Workload {
-    /** Longer than a fault, a reconnect and the expiry of a session together. */
+    /**
+     * How long the registry may disagree with a client. It exceeds a fault, a reconnect and a session expiry together.
+     */
     private static final Duration MAX_DELAY = Duration.ofSeconds(90);
 
     /** The instance of a broken connection is removed when it expires, and each new leader may restart its TTL of 30 s. */
@@ -73,7 +75,7 @@ abstract class ConnectedRegistrations implements Workload {
         }
     }
 
-    /** Nothing connects to an ephemeral instance. */
+    /** Returns a unique host name. It need not resolve, because the server does not probe ephemeral instances. */
     private String newHost() {
         return "i" + ids.incrementAndGet() + ".invalid";
     }
@@ -141,6 +143,11 @@ abstract class ConnectedRegistrations implements Workload {
         if (!isEmpty.holdsWithin(MAX_DELAY)) {
             anomalies.add("an instance remains after all clients have closed");
         }
+    }
+
+    @Override
+    public String checkName() {
+        return "the registry lists exactly the connected instances";
     }
 
     @Override

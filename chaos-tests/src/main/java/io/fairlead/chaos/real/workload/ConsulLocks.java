@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes locks with Consul sessions, and writes what they protect in transactions that check the session. The fence of a
- * holder is the key's {@code LockIndex}.
+ * Acquires locks with Consul sessions, and writes the protected keys in transactions that check the session. The key's
+ * {@code LockIndex} is the fencing token.
  */
 final class ConsulLocks implements Workload {
     private static final int LOCKS = 3;
@@ -81,6 +81,11 @@ final class ConsulLocks implements Workload {
             JsonNode results = Http.json(Http.body(response)).path("Results");
             return Optional.of(results.path(results.size() - 1).path("KV"));
         });
+    }
+
+    @Override
+    public String checkName() {
+        return "former lock holders cannot write";
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes configuration and reads it; who changes what somebody else has changed meanwhile is told so. */
+/** Publishes and reads configuration documents, including conditional updates that fail after a concurrent change. */
 final class Documents implements Workload {
     private static final int DOCUMENTS = 5;
     private static final int CALLS_OF_DOCUMENTS = 1_000;
@@ -45,7 +45,7 @@ final class Documents implements Workload {
         }
     }
 
-    /** Two who publish at once are told so, and one of them has to do it again. */
+    /** Publishes a document, and retries if it conflicts with a concurrent publication. */
     private static CompletableFuture<HttpResponse<String>> publish(Session session, String name, String text) {
         return done("PUT", session, name, text)
                 .thenCompose(answer -> answer.statusCode() == CONFLICT
@@ -79,6 +79,11 @@ final class Documents implements Workload {
                 Map.of("f", "cas", "key", name, "expected", known.body(), "value", Long.toString(value)),
                 () -> done("PUT", session, name, Long.toString(value), "If-Match", version),
                 answer -> Map.of("done", answer.statusCode() == 200));
+    }
+
+    @Override
+    public String checkName() {
+        return "linearizability";
     }
 
     @Override

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Is elected, speaks as leader for a while, and resigns; others ask who leads. Fences are as in {@link Locks}. */
+/**
+ * Clients campaign in etcd elections, proclaim values as leader and resign, or query the current leader. Fencing tokens
+ * work as in {@link Locks}.
+ */
 final class Elections implements Workload {
     private static final int ELECTIONS = 3;
     private static final int SPEECHES = 10;
@@ -68,7 +71,7 @@ final class Elections implements Workload {
         session.call(Map.of("f", "release", "key", name), () -> election.resign(leader), done -> Map.of());
     }
 
-    /** Who is seen as leader at a revision counts like one who speaks then. */
+    /** Queries the current leader, and records the result as a write by that leader at the response's revision. */
     private static void ask(Session session, Election election, String name) throws Exception {
         session.call(
                 Map.of("f", "write", "key", name),
@@ -82,6 +85,11 @@ final class Elections implements Workload {
                 answer.getKv().getCreateRevision(),
                 "revision",
                 answer.getHeader().getRevision());
+    }
+
+    @Override
+    public String checkName() {
+        return "former leaders cannot proclaim";
     }
 
     @Override

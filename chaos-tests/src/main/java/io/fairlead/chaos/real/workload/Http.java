@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
-/** Asks members as programs without a library do: by HTTP. Any thread may use it. */
+/** Sends plain HTTP requests to members on behalf of workloads. Thread-safe. */
 final class Http {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -24,10 +24,10 @@ final class Http {
     private Http() {}
 
     /**
-     * Sends a request to a client's own member.
+     * Sends a request to the session's assigned member.
      *
-     * @param headers names and values by turns
-     * @return the answer; fails if the server could not say what has become of the request
+     * @param headers alternating header names and values
+     * @return the response; the future fails on a 5xx status, because the outcome is then unknown
      */
     static CompletableFuture<HttpResponse<String>> send(
             Session session, String method, String path, String body, String... headers) {
@@ -89,16 +89,16 @@ final class Http {
     }
 
     /**
-     * Calls a method of etcd at a client's own member.
+     * Calls an etcd method through the JSON gateway of the session's assigned member.
      *
-     * @param method its path, without the version in front
-     * @return the answer; fails if it is an error
+     * @param method the path without the {@code /v3/} prefix
+     * @return the response; the future fails on an error status
      */
     static CompletableFuture<JsonNode> ask(Session session, String method, String body) {
         return send(session, "POST", "/v3/" + method, body).thenApply(answer -> json(body(answer)));
     }
 
-    /** Calls a method of etcd that has many answers, each of which is a line. */
+    /** Calls a streaming etcd method, and passes each response to the subscriber as one line. */
     static void listen(Member member, String method, String body, Flow.Subscriber<String> lines) {
         var unused = request(member, "/v3/" + method)
                 .thenCompose(request -> member.gateway()
@@ -117,7 +117,7 @@ final class Http {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("this is no JSON: " + text, e);
+            throw new IllegalStateException("invalid JSON: " + text, e);
         }
     }
 }

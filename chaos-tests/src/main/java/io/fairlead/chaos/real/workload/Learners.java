@@ -15,14 +15,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client adds members and removes them again, while the others ask who belongs to the cluster. The new ones are
- * learners that never answer: they may hold up nobody.
+ * One client adds and removes learners while the others list the members. The learners never respond, which must not
+ * stall the cluster.
  */
 final class Learners implements Workload {
-    /** Each has an address of its own, all of this machine. */
+    /** The prefix of the loopback addresses, which give each learner a unique peer URL. */
     private static final String ADDRESSES = "127.7.";
 
-    /** A learner; both null of its parts are those of none. */
+    /** A learner's ID and peer URL. {@code NONE} means that the cluster has no learner. */
     private record Learner(long id, @Nullable String url) {
         private static final Learner NONE = new Learner(0, null);
     }
@@ -90,13 +90,18 @@ final class Learners implements Workload {
         session.call(asked, () -> Http.ask(session, method, body), done -> Map.of());
     }
 
-    /** The members that are left are those that the cluster began with. */
+    /** Removes a remaining learner, so that the cluster ends with its initial members. */
     @Override
     public void finish(Session session) throws Exception {
         Optional<Learner> learner = read(session);
         if (learner.isPresent() && learner.get().url != null) {
             remove(session, learner.get());
         }
+    }
+
+    @Override
+    public String checkName() {
+        return "linearizability";
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.fairlead.chaos.real.workload;
 import io.fairlead.chaos.real.Session;
 import java.util.concurrent.CompletableFuture;
 
-/** Leases, in JSON over HTTP. */
+/** Grants, renews and revokes etcd leases through the JSON gateway. */
 final class LeaseTerms extends Lifetimes {
     @Override
     CompletableFuture<?> begin(Session session, long id) {

@@ -14,16 +14,22 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Begins things that live as long as they are renewed, renews and ends them, or forgets them, and asks whether they live. */
+/**
+ * The base class of workloads for leases and registrations with a TTL. Clients create, renew, revoke or abandon them,
+ * and query whether they exist.
+ */
 abstract class Lifetimes implements Workload {
     static final int TTL_SECONDS = 3;
 
     private static final long SECOND = 1_000_000_000;
 
-    /** During faults, one may stay for this many further lifetimes, because each new leader may restart its TTL. */
+    /**
+     * The number of additional TTLs for which a lease may survive during faults, because each new leader may restart
+     * its TTL.
+     */
     private static final long GRACE_LIFETIMES = 20;
 
-    /** After the faults, one may stay for this long after its lifetime. */
+    /** How long a lease may outlive its TTL after all faults are healed. */
     private static final long FINAL_GRACE_SECONDS = 60;
 
     private static final int OF_A_CLIENT = 5;
@@ -32,20 +38,20 @@ abstract class Lifetimes implements Workload {
     private final Set<Long> all = ConcurrentHashMap.newKeySet();
     private boolean haveAllEnded = true;
 
-    /** How long one exists without a renewal. */
+    /** Returns how long a lease or instance exists without a renewal. */
     long lifetimeSeconds() {
         return TTL_SECONDS;
     }
 
-    /** Begins one that is new. */
+    /** Creates a new lease or instance. */
     abstract CompletableFuture<?> begin(Session session, long id);
 
-    /** Renews one, and tells if it was still there. */
+    /** Renews a lease or instance, and returns whether it still existed. */
     abstract CompletableFuture<Boolean> renew(Session session, long id);
 
     abstract CompletableFuture<?> end(Session session, long id);
 
-    /** Tells if one is there, as a majority knows it. */
+    /** Checks with a linearizable read whether a lease or instance exists. */
     abstract CompletableFuture<Boolean> isAlive(Session session, long id);
 
     @Override
@@ -68,7 +74,7 @@ abstract class Lifetimes implements Workload {
                     session.call(asked("revoke", id), () -> end(session, id), done -> Map.of());
                     known.remove(place);
                 }
-                case 1 -> known.remove(place); // it ends by itself
+                case 1 -> known.remove(place); // Abandon the lease, so that it expires.
                 case 2, 3, 4, 5 ->
                     session.call(asked("renew", id), () -> renew(session, id), done -> Map.of("done", done));
                 default -> session.call(asked("get", id), () -> isAlive(session, id), alive -> Map.of("alive", alive));
@@ -76,7 +82,10 @@ abstract class Lifetimes implements Workload {
         }
     }
 
-    /** Waits until all have expired. Call it after the faults, when nobody renews them any more. */
+    /**
+     * Waits until all leases or instances have expired. Call it after the faults, when the clients have stopped
+     * renewing.
+     */
     final void seeThemEnd(Session session) throws Exception {
         long end = System.nanoTime() + (lifetimeSeconds() + FINAL_GRACE_SECONDS) * SECOND;
         boolean isOver = false;
@@ -104,9 +113,14 @@ abstract class Lifetimes implements Workload {
     }
 
     @Override
+    public String checkName() {
+        return "TTLs expire neither early nor late";
+    }
+
+    @Override
     public Verdict judge(Journal journal) throws IOException {
         return haveAllEnded
                 ? journal.judge(HistoryModel.LEASES)
-                : new Verdict.NotLinearizable("these did not expire after the faults: " + all);
+                : new Verdict.NotLinearizable("these IDs did not expire after the faults: " + all);
     }
 }

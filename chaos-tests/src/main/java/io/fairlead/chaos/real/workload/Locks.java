@@ -21,15 +21,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes locks, and writes what they protect. Whoever loses his lease loses the lock, and may not know it yet: so he shows
- * his fence, the revision in which he asked for the lock, whenever he writes.
+ * Acquires etcd locks and writes the keys that they protect. A holder can lose its lease, and so its lock, without
+ * knowing it. Each write therefore checks a fencing token: the create revision of the lock key.
  */
 final class Locks implements Workload {
     private static final int LOCKS = 3;
     private static final int WRITES = 10;
     private static final long TTL_SECONDS = 5;
 
-    /** A lock that somebody has got, and may have lost. */
+    /** A lock that a client acquired, and may have lost since. */
     private record Owned(long lease, ByteSequence key, long fence) {}
 
     @Override
@@ -85,6 +85,11 @@ final class Locks implements Workload {
                 .If(new Cmp(owned.key, Cmp.Op.EQUAL, CmpTarget.createRevision(owned.fence)))
                 .Then(Op.put(bytes("protected/" + lock), bytes(Long.toString(owned.fence)), PutOption.DEFAULT))
                 .commit();
+    }
+
+    @Override
+    public String checkName() {
+        return "former lock holders cannot write";
     }
 
     @Override

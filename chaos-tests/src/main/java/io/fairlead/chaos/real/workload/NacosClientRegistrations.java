@@ -22,7 +22,10 @@ import javax.net.ssl.HttpsURLConnection;
 final class NacosClientRegistrations extends ConnectedRegistrations {
     private static final String SERVICE = "nacos-client";
 
-    /** Logs every closed stream. A logger keeps its level only while it is referenced. */
+    /**
+     * The gRPC logger, which would log every closed stream. This field keeps a strong reference so that its level is
+     * not lost.
+     */
     private static final Logger GRPC_LOG = Logger.getLogger("com.alibaba.nacos.shaded.io.grpc");
 
     NacosClientRegistrations() {
@@ -30,15 +33,15 @@ final class NacosClientRegistrations extends ConnectedRegistrations {
     }
 
     /**
-     * The instances of a member that has failed must expire. Other workloads abandon so many instances that
-     * self-preservation would keep them for 10 minutes.
+     * Disables self-preservation, so that the instances of a failed member expire. Other workloads abandon enough
+     * instances to trigger it for 10 minutes.
      */
     @Override
     public void arrange(Cluster cluster) {
         cluster.members().forEach(Member::disableSelfPreservation);
     }
 
-    /** The client takes these settings only from the JVM. */
+    /** Configures the Nacos client settings that can only be set for the whole JVM. */
     @Override
     public void prepare(Session session) {
         GRPC_LOG.setLevel(Level.WARNING);
@@ -93,7 +96,7 @@ final class NacosClientRegistrations extends ConnectedRegistrations {
             });
         }
 
-        /** A request that was cancelled before its turn is not sent. */
+        /** Runs a request on the client's thread. A request that is cancelled while it is queued is not sent. */
         private CompletableFuture<Boolean> run(Callable<Boolean> request) {
             return CompletableFuture.supplyAsync(
                     () -> {

@@ -50,7 +50,7 @@ final class NacosRegistrations extends Lifetimes {
                 .thenApply(Http::body);
     }
 
-    /** Nacos' own lookups may be slightly stale. */
+    /** Checks for the instance through the native API, because Nacos lookups may be stale. */
     @Override
     CompletableFuture<Boolean> isAlive(Session session, long id) {
         return Http.send(session, "GET", "/registry/v1/services/nacos?consistent", "")
@@ -61,7 +61,10 @@ final class NacosRegistrations extends Lifetimes {
         return "?serviceName=nacos&port=1&ip=" + host(id);
     }
 
-    /** Nacos identifies an instance by its address. Nothing connects to an ephemeral one. */
+    /**
+     * Returns a unique host name, because Nacos identifies an instance by its address. Ephemeral instances are never
+     * probed.
+     */
     private static String host(long id) {
         return "i" + id + ".invalid";
     }

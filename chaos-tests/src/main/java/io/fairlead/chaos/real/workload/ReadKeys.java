@@ -21,10 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Keys that were read at one moment.
+ * Several keys that were read in one transaction.
  *
- * @param values empty for keys that are not there
- * @param revisions which change made each; 0 if none did
+ * @param values the value of each key, or an empty string if it does not exist
+ * @param revisions the modification revision of each key, or 0 if it does not exist
  */
 record ReadKeys(Map<String, String> values, Map<String, Long> revisions) {
     static CompletableFuture<ReadKeys> read(KV kv, Collection<String> keys) {
@@ -50,10 +50,10 @@ record ReadKeys(Map<String, String> values, Map<String, Long> revisions) {
     }
 
     /**
-     * Reads keys and changes some, as one transaction: if another one comes between, all begins anew.
+     * Performs an optimistic read-modify-write transaction, and retries after a conflict.
      *
-     * @param change the new values, of what was read; none for no change
-     * @return what was read
+     * @param change computes the values to write from those read; an empty map writes nothing
+     * @return the values that the successful attempt read
      */
     static CompletableFuture<ReadKeys> update(
             KV kv, Collection<String> keys, Function<ReadKeys, Map<String, String>> change) {

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Reads, writes, and compares and sets single keys. New keys take the place of the old ones, so that none has a long life. */
+/**
+ * Runs reads, writes and compare-and-set operations on single keys. The workload regularly moves on to new keys, which
+ * keeps each key's history short.
+ */
 final class Register implements Workload {
     private static final int KEYS = 5;
     private static final int CALLS_OF_KEYS = 1_000;
@@ -81,6 +84,11 @@ final class Register implements Workload {
 
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, UTF_8);
+    }
+
+    @Override
+    public String checkName() {
+        return "linearizability";
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.fairlead.chaos.real.workload;
 import io.fairlead.chaos.real.Session;
 import java.util.concurrent.CompletableFuture;
 
-/** Instances of a service, which register as clients of Eureka do, and are looked for in the registry's own API. */
+/** Registers instances through the Eureka API, and looks them up through the native API. */
 final class Registrations extends Lifetimes {
     private static final String APP = "CHAOS";
 
@@ -29,7 +29,7 @@ final class Registrations extends Lifetimes {
         return "/eureka/apps/" + APP + "/" + id;
     }
 
-    /** Eureka's own lookups may be a moment behind. */
+    /** Checks for the instance through the native API, because Eureka lookups may be stale. */
     @Override
     CompletableFuture<Boolean> isAlive(Session session, long id) {
         String path = "/registry/v1/services/" + APP + "/instances/" + id + "?consistent";

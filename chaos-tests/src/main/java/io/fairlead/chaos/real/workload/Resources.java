@@ -19,16 +19,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Samples what the members use, and checks that it has stopped growing: the average of the last quarter of a run may
- * exceed that of the quarter before by {@value #TOLERANCE_PERCENT}%.
- *
- * <p><b>Threads:</b> one at a time.
+ * Samples the members' resource usage, and checks that it has stopped growing: the average of the last quarter of a run
+ * may exceed that of the third by at most {@value #TOLERANCE_PERCENT}%. Not thread-safe.
  */
 final class Resources {
     private static final int TOLERANCE_PERCENT = 10;
     private static final int QUARTERS = 4;
 
-    /** Ten minutes. Heap and disk grow and shrink in cycles, and a shorter run has too few of them. */
+    /** The number of samples in ten minutes. Heap and disk usage are cyclic, and a shorter run has too few cycles. */
     private static final int MIN_SAMPLES = 120;
 
     private static final double MIB = 1 << 20;
@@ -60,7 +58,7 @@ final class Resources {
         samples.computeIfAbsent(resource, any -> new ArrayList<>()).add(value);
     }
 
-    /** The sum over all labels. */
+    /** Returns the sum of a Prometheus metric over all its labels. */
     private static double metric(String page, String name) throws IOException {
         return page.lines()
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
@@ -94,7 +92,7 @@ final class Resources {
 
     Verdict judge() {
         if (samples.isEmpty() || samples.values().iterator().next().size() < MIN_SAMPLES) {
-            return new Verdict.Unknown("no request failed, but the run is too short to judge the use of resources");
+            return new Verdict.Unknown("no request failed, but the run is too short to check resource usage");
         }
         List<String> growing = samples.entrySet().stream()
                 .filter(each ->

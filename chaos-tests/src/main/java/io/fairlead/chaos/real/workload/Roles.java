@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants users roles and takes them away, while these users write what only a role lets them write, and root looks who has which.
- * A role of a user is a register: who has it is let in by every member, and nobody else. The last user never gets any.
+ * Grants and revokes roles while the users write keys that require them, and root lists the users' roles. Each pair of
+ * user and role is checked as a linearizable register: every member must accept a write exactly when the user has the
+ * role. The last user is never granted a role.
  */
 final class Roles implements Workload {
     private static final int USERS = 4;
@@ -51,7 +52,7 @@ final class Roles implements Workload {
         return "u" + user;
     }
 
-    /** A client of the session's member that signs in with a password, which is the user's name. */
+    /** Connects to the session's member as the given user, whose password equals the name. */
     private static Client connect(Session session, String user) {
         return Session.etcd(session.home())
                 .user(bytes(user))
@@ -116,9 +117,14 @@ final class Roles implements Workload {
         return EtcdExceptionFactory.toEtcdException(failure).getErrorCode() == ErrorCode.PERMISSION_DENIED;
     }
 
-    /** As histories have it: a register that nobody has set is null. */
+    /** Encodes role membership for the history. A missing role is null, like a register that was never written. */
     private static Map<String, @Nullable Object> value(boolean has) {
         return Collections.singletonMap("value", has ? true : null);
+    }
+
+    @Override
+    public String checkName() {
+        return "linearizability";
     }
 
     @Override

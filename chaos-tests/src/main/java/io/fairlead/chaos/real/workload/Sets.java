@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Adds keys below a prefix, and lists them, in JSON over HTTP. New prefixes take the place of the old ones. */
+/**
+ * Adds keys under a prefix and lists them through the JSON gateway. The workload regularly moves on to a new prefix.
+ */
 final class Sets implements Workload {
     private static final int CALLS_OF_SET = 300;
 
@@ -68,6 +70,11 @@ final class Sets implements Workload {
         for (long set = 0; set <= calls.get() / CALLS_OF_SET; set++) {
             read(session, set);
         }
+    }
+
+    @Override
+    public String checkName() {
+        return "every added key is listed";
     }
 
     @Override

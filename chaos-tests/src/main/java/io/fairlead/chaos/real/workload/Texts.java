@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcd.jetcd.ByteSequence;
 
-/** Keys and values as jetcd has them. */
+/** Converts between strings and jetcd's byte sequences. */
 final class Texts {
     private Texts() {}
 

@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some clients change keys, the others watch them: for a while at one member, and then at another from the revision on at
- * which they were. Only who has slept over a compaction misses something, and is told so. Watchers speak JSON over HTTP:
- * jetcd begins to listen a moment after it has asked, and may miss the first answers.
+ * Half of the clients write keys, and the others watch them. A watcher regularly moves to another member and resumes at
+ * its last revision. It may miss events only if the server reports that they were compacted. Watchers use the JSON
+ * gateway, because jetcd installs its listener after sending the request and can miss the first responses.
  */
 final class Watches implements Workload {
     private static final int KEYS = 10;
@@ -63,7 +63,7 @@ final class Watches implements Workload {
         }
     }
 
-    /** Returns the revision behind all that was told. */
+    /** Watches at one member for a while, and returns the revision from which to resume. */
     private static long watch(Session session, Member member, long from) throws Exception {
         Told told = new Told();
         Http.listen(
@@ -88,10 +88,13 @@ final class Watches implements Workload {
         return next;
     }
 
-    /** What a watcher is told, line by line, until somebody asks. */
+    /** Buffers the events of a watch stream until the client fetches them. */
     private static final class Told implements Flow.Subscriber<String> {
         private List<List<Long>> events = new ArrayList<>();
-        /** Answered until somebody asks, or what comes before would be told to nobody. */
+        /**
+         * The client's pending fetch. It starts out completed, so that early events stay buffered until the first
+         * fetch.
+         */
         private CompletableFuture<List<List<Long>>> asked = CompletableFuture.completedFuture(List.of());
 
         private Flow.@Nullable Subscription lines;
@@ -99,7 +102,9 @@ final class Watches implements Workload {
         private long compacted;
         private boolean isClosed;
 
-        /** The events since the last time, at least one. */
+        /**
+         * Returns a future for the events received since the previous call. It completes when there is at least one.
+         */
         synchronized CompletableFuture<List<List<Long>>> next() {
             asked = new CompletableFuture<>();
             handOver();
@@ -115,7 +120,7 @@ final class Watches implements Workload {
             }
         }
 
-        /** Up to where history is gone; 0 if nobody has missed that. */
+        /** Returns the compaction revision if the watch was canceled because of a compaction, or else 0. */
         synchronized long compacted() {
             return compacted;
         }
@@ -163,6 +168,11 @@ final class Watches implements Workload {
         public void onComplete() {
             onError(new IOException("the watch has ended"));
         }
+    }
+
+    @Override
+    public String checkName() {
+        return "no watch event is lost, duplicated or reordered";
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The workloads by their names. */
+/** The workloads that {@code --workload} can select. */
 public enum Workloads {
     /** Single keys, read and written through jetcd. */
     REGISTER(Register::new),
@@ -14,23 +14,23 @@ public enum Workloads {
     APPEND(Append::new),
     /** Keys below prefixes, added and listed in JSON over HTTP. */
     SET(Sets::new),
-    /** Money between accounts, through jetcd. */
+    /** Transfers money between accounts through jetcd. */
     BANK(Bank::new),
-    /** Locks and what they protect, through jetcd. */
+    /** Acquires locks and writes the protected keys through jetcd. */
     LOCK(Locks::new),
-    /** Leaders and what they say, through jetcd. */
+    /** Campaigns in elections and proclaims values through jetcd. */
     ELECTION(Elections::new),
-    /** Changes and who watches them, through jetcd. */
+    /** Writes keys through jetcd and watches them through the JSON gateway. */
     WATCH(Watches::new),
-    /** Leases, in JSON over HTTP. */
+    /** Grants, renews and revokes leases through the JSON gateway. */
     LEASE(LeaseTerms::new),
-    /** Instances that register as clients of Eureka do. */
+    /** Registers instances through the Eureka API. */
     REGISTRATION(Registrations::new),
-    /** Documents of the config centre. */
+    /** Reads and writes documents in the config center. */
     CONFIGURATION(Documents::new),
-    /** Learners that come and go. */
+    /** Adds and removes learners. */
     MEMBERS(Learners::new),
-    /** Roles of users. */
+    /** Grants and revokes the roles of users. */
     ROLES(Roles::new),
     /** Sessions, ephemeral nodes and watches, through ZooKeeper's client. */
     ZNODES(Znodes::new),
@@ -44,26 +44,26 @@ public enum Workloads {
     ZOOKEEPER_REGISTRATION(ZooKeeperRegistrations::new),
     /** Instances that use Consul's agent API. */
     CONSUL_REGISTRATION(ConsulRegistrations::new),
-    /** Consul's locks and what they protect. */
+    /** Acquires Consul locks and writes the protected keys. */
     CONSUL_LOCK(ConsulLocks::new),
-    /** Writes that measure outages. */
+    /** Writes through every member to measure the length of outages. */
     AVAILABILITY(Availability::new),
     /** Deployments, publications and znode writes at a high rate, without faults. */
     CHURN(Churn::new);
 
-    @SuppressWarnings("ImmutableEnumChecker") // a constructor
+    @SuppressWarnings("ImmutableEnumChecker") // The supplier is stateless.
     private final Supplier<Workload> workload;
 
     Workloads(Supplier<Workload> workload) {
         this.workload = workload;
     }
 
-    /** All that tolerate faults. */
+    /** Returns the workloads that can run while faults are injected. */
     public static Set<Workloads> forFaults() {
         return EnumSet.complementOf(EnumSet.of(CHURN));
     }
 
-    /** One for an experiment. */
+    /** Creates a new workload for one experiment. */
     public Workload create() {
         return workload.get();
     }

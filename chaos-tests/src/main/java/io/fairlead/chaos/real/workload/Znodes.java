@@ -30,20 +30,20 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Sessions of ZooKeeper's own client, which move between members. Each has an ephemeral node, and writes and watches one that all
- * share. What ZooKeeper promises is checked as it is seen.
+ * Runs ZooKeeper client sessions that move between members. Each session owns an ephemeral node, and writes and watches
+ * a shared node. ZooKeeper's guarantees are checked as responses arrive.
  */
 final class Znodes implements Workload {
     private static final String SHARED = "/shared";
 
-    /** Then a client falls silent without a word, and begins another session. */
+    /** The number of rounds after which a client abandons its session without closing it, and starts a new one. */
     private static final int ROUNDS = 100;
 
     private final Queue<String> broken = new ConcurrentLinkedQueue<>();
     private final Set<Integer> versions = ConcurrentHashMap.newKeySet();
     private final AtomicInteger acknowledged = new AtomicInteger();
 
-    /** By the name of its ephemeral node, when a session last asked something that was answered. */
+    /** The send time of each session's last successful request, by the name of its ephemeral node. */
     private final Map<String, Long> heardAt = new ConcurrentHashMap<>();
 
     @Override
@@ -74,7 +74,10 @@ final class Znodes implements Workload {
         private final String name = "of-" + UUID.randomUUID();
         private boolean isKnown;
 
-        /** The version at which a watch was set that has not fired; and the newest one seen. Owned by the client's thread for events. */
+        /**
+         * The node version at which the pending watch was set, or -1. This field and the next are confined to the
+         * client's event thread.
+         */
         private int watched = -1;
 
         private int seen;
@@ -127,7 +130,7 @@ final class Znodes implements Workload {
                                     require(
                                             watched < 0 || watched == stat.getVersion(),
                                             "a change was read before its watch had fired");
-                                    require(stat.getVersion() >= seen, "a session has seen time go back");
+                                    require(stat.getVersion() >= seen, "a session read an older version than before");
                                     seen = stat.getVersion();
                                     watched = seen;
                                 }
@@ -135,14 +138,15 @@ final class Znodes implements Workload {
                             },
                             null));
             Map<String, Long> alive = Map.copyOf(heardAt);
-            if (write()) { // Behind it this session sees all that was before.
+            if (write()) { // After its own write, this session sees all earlier changes.
                 owners().ifPresent(there -> alive.forEach((other, at) ->
-                        // For so long behind an answer a client believes in its session.
+                        // A client assumes that its session is valid for two thirds of the timeout after a successful
+                        // request.
                         require(
                                 there.contains(other)
                                         || System.nanoTime() - at
                                                 > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS) * 2 / 3,
-                                "an ephemeral node is gone while its client believes in it")));
+                                "an ephemeral node was deleted while its session was valid")));
             }
         }
 
@@ -184,6 +188,11 @@ final class Znodes implements Workload {
             }
         };
         require(allAreGone.holdsWithin(Duration.ofMinutes(1)), "an ephemeral node outlives its session");
+    }
+
+    @Override
+    public String checkName() {
+        return "ZooKeeper ordering and session guarantees";
     }
 
     @Override

@@ -1,4 +1,6 @@
-/** What clients do while a cluster breaks; {@link io.fairlead.chaos.real.workload.Workloads} has them all. */
+/**
+ * The client workloads that run during fault injection. {@link io.fairlead.chaos.real.workload.Workloads} lists them.
+ */
 @NullMarked
 package io.fairlead.chaos.real.workload;
 
