@@ -1,4 +1,4 @@
-/** The transport between members, over Netty. What is not exported here is internal. */
+/** The Netty-based transport between members. Packages that are not exported are internal. */
 @org.jspecify.annotations.NullMarked
 module io.fairlead.raft.netty {
     exports io.fairlead.raft.netty;

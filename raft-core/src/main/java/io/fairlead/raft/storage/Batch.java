@@ -11,11 +11,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unit of writing: found whole or not at all. A {@linkplain Header header} of 36 bytes and a body. Layout:
- * docs/internals/log-format.md.
+ * The atomic unit of log writes: recovery finds a batch either completely or not at all. Otherwise a crash could keep
+ * the entries of a write but lose the term or truncation that belongs to them. A batch consists of a 36-byte
+ * {@linkplain Header header} and a body; see docs/internals/log-format.md.
  *
- * @param header what stands in front of it
- * @param write what it says
+ * @param header the batch header
+ * @param write the changes that the body encodes
  */
 record Batch(Header header, Write write) {
     static final int HEADER_BYTES = 36;
@@ -28,14 +29,14 @@ record Batch(Header header, Write write) {
     private static final int HEADER_CRC = 32;
 
     /**
-     * What can be known of a batch without its body. It has a checksum of its own, which is bound to the segment and to
-     * the place in it, so that a stale or misplaced batch does not pass.
+     * The header of a batch. Its checksum includes the segment's salt and the file offset. Otherwise a stale batch in a
+     * recycled file, or a misdirected write, would be accepted as part of the log.
      *
-     * @param number counts batches through all segments without gaps
-     * @param synced batches up to this number were durable when this was written
-     * @param flags what the body begins with
-     * @param bodyBytes how long the body is
-     * @param bodyCrc its checksum
+     * @param number the batch number, consecutive across all segments
+     * @param synced the number of the last batch that was durable when this batch was written
+     * @param flags the optional fields that the body starts with, and whether the batch is a close marker
+     * @param bodyBytes the length of the body
+     * @param bodyCrc the checksum of the body
      */
     record Header(long number, long synced, int flags, int bodyBytes, int bodyCrc) {
         int bytes() {
@@ -46,7 +47,10 @@ record Batch(Header header, Write write) {
             return (flags & HARD_STATE) != 0;
         }
 
-        /** Written by {@code close}: everything before it is durable, and nothing follows in this life. */
+        /**
+         * Returns whether this batch is the close marker, which a clean shutdown writes after syncing all earlier
+         * batches.
+         */
         boolean isClosing() {
             return (flags & CLOSED) != 0;
         }
@@ -55,7 +59,7 @@ record Batch(Header header, Write write) {
             return bytes() > entriesOffset();
         }
 
-        /** Where in the batch the first entry stands. */
+        /** Returns the offset of the first entry from the start of the batch. */
         int entriesOffset() {
             return HEADER_BYTES
                     + ((flags & RESET) != 0 ? 16 : 0)
@@ -81,10 +85,10 @@ record Batch(Header header, Write write) {
     }
 
     /**
-     * Puts an encoded batch at the beginning of {@code target}, which has room for it, and flips that.
+     * Encodes a batch at the start of {@code target}, which must be large enough, and flips the buffer.
      *
-     * @param salt of the segment
-     * @param position where in the segment it will stand
+     * @param salt the segment's checksum salt
+     * @param position the file offset at which the batch will be written
      */
     static Header encode(
             Write write, boolean closing, long number, long synced, int salt, long position, ByteBuffer target) {
@@ -121,7 +125,10 @@ record Batch(Header header, Write write) {
         return header;
     }
 
-    /** Reads the header at {@code at}; null if none stands there that belongs to this place of this segment. */
+    /**
+     * Decodes the batch header at the given buffer offset. Returns null unless the header is valid for this segment and
+     * file position.
+     */
     static @Nullable Header header(ByteBuffer bytes, int at, int salt, long position) {
         if (bytes.getInt(at) != MAGIC
                 || bytes.getInt(at + HEADER_CRC) != (crc(bytes, at, at + HEADER_CRC) ^ salt ^ (int) position)) {
@@ -136,10 +143,10 @@ record Batch(Header header, Write write) {
     }
 
     /**
-     * Reads the batch at {@code at}, all of whose bytes are there; null if its body is damaged. Its entries are views of
-     * the bytes.
+     * Decodes the batch at the given buffer offset, or returns null if its body is corrupt. The buffer must contain the
+     * whole batch, and the returned entries share its bytes.
      *
-     * @throws IllegalArgumentException if the body is whole, and no batch of this format
+     * @throws IllegalArgumentException if the batch is malformed although its checksum matches
      */
     static @Nullable Batch decode(Header header, ByteBuffer bytes, int at) {
         int end = at + header.bytes();

@@ -11,26 +11,29 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code damage} of a log that is being refilled. It is there before anything of the damaged log is touched,
- * and goes when all that was lost is here again: {@code magic u64 | version u32 | crc32c of the rest u32 | offset u64 |
- * first index u64 | last index u64 | term u64 | voted for u64 | commit index u64 | open-ended u8 | hard state in doubt u8
- * | length u16 and UTF-8 of the file | length u16 and UTF-8 of the sentence}.
+ * The file {@code damage}, which marks a corrupt log that is being repaired from the leader. It is made durable before
+ * the repair changes the log, and deleted when all lost entries are restored. Without it, the shortened log would look
+ * intact after a restart, and the member could help elect a leader that lacks committed entries (Raft paper, §5.4.1).
  *
- * @param damage what was lost
- * @param hardState the newest one that could be read when it was found
+ * <p>Layout: {@code magic u64 | version u32 | crc32c of the rest u32 | offset u64 | first index u64 | last index u64 |
+ * term u64 | voted for u64 | commit index u64 | open-ended u8 | hard state in doubt u8 | length u16 and UTF-8 of the
+ * file name | length u16 and UTF-8 of the description}.
+ *
+ * @param damage the lost part of the log
+ * @param hardState the newest hard state that was readable when the corruption was detected
  */
 record DamageNote(Damage damage, HardState hardState) {
-    /** Behind the names of files that are out of use because they are damaged. */
+    /** The suffix of segment files that were set aside because of corruption. */
     static final String KEPT_SUFFIX = ".damaged";
 
     private static final String NAME = "damage";
-    private static final long MAGIC = 0x464C_4441_4D41_4745L; // FLDAMAGE
+    private static final long MAGIC = 0x464C_4441_4D41_4745L; // "FLDAMAGE" in ASCII
     private static final int VERSION = 1;
     private static final int CRC = 12;
     private static final int FIXED_BYTES = 66;
     private static final int MAX_BYTES = FIXED_BYTES + 2 * (2 + 0xFFFF);
 
-    /** What an earlier life found, and has not mended yet; null if there is nothing. */
+    /** Reads the marker of a repair that an earlier process run did not finish. Returns null if there is no marker. */
     static @Nullable DamageNote read(Disk disk, String directory) throws IOException {
         String path = directory + "/" + NAME;
         if (!disk.exists(path)) {
@@ -89,7 +92,7 @@ record DamageNote(Damage damage, HardState hardState) {
         disk.syncDirectory(directory);
     }
 
-    /** The damage is mended: the note goes, and with it what was kept. */
+    /** Deletes the marker and the quarantined segment files after the repair has finished. */
     static void delete(Disk disk, String directory) throws IOException {
         disk.delete(directory + "/" + NAME);
         disk.syncDirectory(directory);

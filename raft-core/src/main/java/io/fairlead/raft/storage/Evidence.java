@@ -7,8 +7,8 @@ import io.fairlead.raft.spi.LogStore.Write;
 import java.io.IOException;
 
 /**
- * What can still be read behind a place that cannot: how far the log went, what was durable, and whether a later term or
- * vote may have been lost.
+ * Scans the log after an unreadable position to determine how long the log was, which batches were durable, and whether
+ * a newer term or vote may have been lost.
  */
 final class Evidence {
     private long batch;
@@ -20,14 +20,14 @@ final class Evidence {
     private boolean closed;
     private boolean unreadableEnd;
 
-    /** Starts from what is known before the bad place. */
+    /** Starts from the state of the log just before the unreadable position. */
     Evidence(long batch, EntryId last, HardState hardState) {
         this.batch = batch;
         this.lastIndex = last.index();
         this.hardState = hardState;
     }
 
-    /** Looks for batches from the scanner's position on, where no whole one stands. */
+    /** Searches the rest of the segment for batches, starting at the scanner's position. */
     void search(SegmentScanner scanner) throws IOException {
         long end = scanner.position();
         closed = false;
@@ -77,7 +77,10 @@ final class Evidence {
         }
     }
 
-    /** A later segment begins: everything before it was durable then, and it repeats the hard state. */
+    /**
+     * Records the header of a later segment. The header proves that all earlier batches were durable, and contains a
+     * copy of the hard state.
+     */
     void follows(SegmentHeader header) {
         batch = Math.max(batch, header.firstBatch() - 1);
         synced = Math.max(synced, header.firstBatch() - 1);
@@ -87,38 +90,38 @@ final class Evidence {
         entriesLost = false;
     }
 
-    /** A file cannot be read, or has been cut: anything may have stood there. */
+    /** Records an unreadable or truncated file, which may have held both entries and a newer hard state. */
     void unreadable() {
         hardStateLost = true;
         entriesLost = true;
     }
 
-    /** Batches up to this number were durable once. */
+    /** Returns the number of the last batch that is known to have been durable. */
     long synced() {
         return synced;
     }
 
-    /** The last batch of which anything was found. */
+    /** Returns the highest batch number that the scan found. */
     long batch() {
         return batch;
     }
 
-    /** The last entry of which anything was found. */
+    /** Returns the highest entry index that the scan found. */
     long lastIndex() {
         return lastIndex;
     }
 
-    /** The newest one that can be read. */
+    /** Returns the newest readable hard state. */
     HardState hardState() {
         return hardState;
     }
 
-    /** Whether there are bytes behind the last batch, which may have been one. */
+    /** Returns whether non-zero bytes follow the last batch found. They may be the remains of another batch. */
     boolean unreadableEnd() {
         return unreadableEnd;
     }
 
-    /** Whether later entries than any that was found may have been lost. */
+    /** Returns whether entries after the highest index found may also have been lost. */
     boolean openEnded() {
         return entriesLost || unreadableEnd;
     }

@@ -8,18 +8,20 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Knows how much of a file that is being fetched can be relied on: a power loss may leave anything of what was not
- * synced, in the file's full length, and what a failed sync was to write is read as if it were on the disk. So only that
- * counts whose sync succeeded: from time to time, and when the fetch is interrupted, the file is synced, and its length
- * and checksum noted. The body of the {@link ReplacedFile} is {@code length u64 | crc32c u32}, big-endian.
+ * Tracks the durable prefix of a snapshot file during its download, so that the download can resume. The file's length
+ * cannot be trusted: a power loss can leave garbage in unsynced ranges, and after a failed sync the page cache returns
+ * data that is not on disk. So the file is synced periodically and when the download is interrupted, and its length and
+ * checksum are then saved as a checkpoint.
  *
- * <p><b>Threads:</b> one at a time.
+ * <p>The body of the checkpoint's {@link ReplacedFile} is {@code length u64 | crc32c u32}, big-endian.
+ *
+ * <p><b>Threads:</b> not thread-safe.
  */
 final class FetchedPrefix {
-    /** So much is fetched again after a crash, at most. */
+    /** The interval between checkpoints, which limits how much is downloaded again after a crash. */
     static final int NOTED_EVERY_BYTES = 4 << 20;
 
-    private static final int MAGIC = 0x464C4650; // "FLFP"
+    private static final int MAGIC = 0x464C4650; // "FLFP" in ASCII
 
     private final DiskFile file;
     private final ReplacedFile note;
@@ -33,8 +35,9 @@ final class FetchedPrefix {
     }
 
     /**
-     * How much of the file is what was fetched; at most {@code limit}. Reads it. A note that does not fit is of another file
-     * of this name, and goes: what is fetched next may fit it again, byte by byte, before it is synced.
+     * Verifies the file against the checkpoint, and returns the length of the valid prefix, at most {@code limit}. A
+     * checkpoint that does not match is deleted. Otherwise newly downloaded bytes could match it, and be trusted
+     * although they were never synced.
      */
     long verify(long limit) throws IOException {
         Optional<ByteBuffer> body = readNote();
@@ -69,7 +72,10 @@ final class FetchedPrefix {
         return length;
     }
 
-    /** The file has grown by {@code data} to {@code length}. */
+    /**
+     * Records that {@code data} was appended, making the file {@code length} bytes long. Saves a checkpoint if one is
+     * due.
+     */
     void grew(ByteBuffer data, long length) throws IOException {
         crc.update(data);
         if (length - noted >= NOTED_EVERY_BYTES) {
@@ -77,7 +83,7 @@ final class FetchedPrefix {
         }
     }
 
-    /** The fetch ends at {@code length} for now; what has come so far is kept. */
+    /** Saves a checkpoint when the download is interrupted at {@code length}, unless a sync has failed. */
     void interrupted(long length) throws IOException {
         if (length > noted && !broken) {
             note(length);
@@ -92,14 +98,17 @@ final class FetchedPrefix {
         noted = length;
     }
 
-    /** Syncs the file; if that fails, no later sync that succeeds says anything about what this one was to write. */
+    /**
+     * Syncs the file and remembers a failure. The kernel may drop dirty pages when a sync fails, so a later successful
+     * sync would not prove that they are on disk.
+     */
     void sync() throws IOException {
         broken = true;
         file.sync();
         broken = false;
     }
 
-    /** The file is no longer being fetched. */
+    /** Deletes the checkpoint when the file is no longer being downloaded. */
     void forget() throws IOException {
         note.delete();
     }

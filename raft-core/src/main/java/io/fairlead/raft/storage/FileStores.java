@@ -6,7 +6,7 @@ import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.Stores;
 import java.io.IOException;
 
-/** The default stores: a segmented log and a directory of snapshots. <b>Threads:</b> any. */
+/** Opens the default stores: a segmented log and a snapshot directory. This class is thread-safe. */
 public final class FileStores implements Stores {
     @Override
     public LogStore openLog(Disk disk, String directory, LogSettings settings) throws IOException {

@@ -14,31 +14,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a log without changing anything. A member may be writing it: then what is newest may be missing in the
- * answer, and files that are given up meanwhile are left out.
+ * Inspects a log without modifying it. If a member is writing the log concurrently, results may omit the newest batches
+ * and any segments that are compacted meanwhile.
  *
- * <p><b>Threads:</b> one.
+ * <p><b>Threads:</b> not thread-safe.
  */
 public final class LogInspector {
-    /** So often is a log read again that seems damaged: it may just have changed under the reader's eyes. */
+    /**
+     * The number of times a log is read before it is reported as corrupt, because a concurrent write can look like
+     * corruption.
+     */
     private static final int LOOKS = 3;
 
     private final Disk disk;
     private final String directory;
 
-    /** Looks at the log in {@code directory}; nothing of {@code disk} but its reading side is used. */
+    /** Creates an inspector for the log in {@code directory}. The inspector never writes to {@code disk}. */
     public LogInspector(Disk disk, String directory) {
         this.disk = disk;
         this.directory = directory;
     }
 
     /**
-     * A file of the log, as its header and footer describe it.
+     * Describes a segment file by its header and footer.
      *
-     * @param path the file
-     * @param bytes how long it is
-     * @param begin what its header says; null if it cannot be read
-     * @param end what its footer says; null if it has none: it is the newest, or damaged
+     * @param path the file's path
+     * @param bytes the file's size
+     * @param begin the header, or null if it is unreadable
+     * @param end the footer, or null if the segment is still active or its footer is corrupt
      */
     public record SegmentInfo(
             String path,
@@ -47,43 +50,43 @@ public final class LogInspector {
             @Nullable End end) {}
 
     /**
-     * What a header says.
+     * The contents of a segment header.
      *
-     * @param owner whose log this is, in words
+     * @param owner a description of the member that owns the log
      * @param firstBatch the number of the first batch
      * @param prev the last entry before this segment
-     * @param hardState the newest before this segment
+     * @param hardState the hard state when this segment was created
      */
     public record Begin(long sequence, String owner, long firstBatch, EntryId prev, HardState hardState) {}
 
     /**
-     * What a footer says.
+     * The contents of a segment footer.
      *
      * @param lastBatch the number of the last batch
-     * @param last the last entry of the log then
-     * @param bytes where the batches end
-     * @param marks how many entries can be found at once
+     * @param last the last entry of the log when the segment was sealed
+     * @param bytes the offset at which the batches end
+     * @param marks the number of entries in the sparse index
      */
     public record End(long lastBatch, EntryId last, long bytes, int marks) {}
 
     /**
-     * A batch and where it stands.
+     * A batch and its location in the log.
      *
-     * @param synced batches up to this number were durable when this was written
-     * @param closing whether it says that the log was closed
+     * @param synced the number of the last batch that was durable when this batch was written
+     * @param closing whether the batch marks a clean shutdown
      */
     public record BatchInfo(
             String path, long offset, int bytes, long number, long synced, boolean closing, Write write) {}
 
     /**
-     * What a log contains.
+     * The result of verifying a log.
      *
-     * @param beforeFirst the entry before the first one
+     * @param beforeFirst the entry that precedes the first stored entry
      * @param last the last entry
      * @param batches the number of the last batch
-     * @param closed whether the log was closed by its owner, rather than left
-     * @param brokenFooters segments whose batches can all be read, but whose footers cannot
-     * @param damage what is wrong, null if nothing is
+     * @param closed whether the log was closed cleanly
+     * @param brokenFooters the segments with readable batches but a corrupt footer
+     * @param damage the corruption found, or null if the log is intact
      */
     public record Verdict(
             EntryId beforeFirst,
@@ -95,17 +98,17 @@ public final class LogInspector {
             List<String> brokenFooters,
             @Nullable Damage damage) {}
 
-    /** Told of batches. */
+    /** Receives the batches of a segment in order. */
     public interface BatchVisitor {
-        /** A batch; its entries are valid only now. False ends the tour. */
+        /** Visits a batch, whose entries are valid only during this call. Returns false to stop the iteration. */
         boolean visit(BatchInfo batch) throws IOException;
     }
 
-    /** The files of the log, oldest first; reads headers and footers only. */
+    /** Lists the segment files, oldest first. Reads only their headers and footers. */
     public List<SegmentInfo> segments() throws IOException {
         List<SegmentInfo> found = new ArrayList<>();
         for (String name : names()) {
-            if (disk.exists(path(name))) { // It may have been given up just now.
+            if (disk.exists(path(name))) { // A concurrent compaction may have deleted the file.
                 try (DiskFile file = disk.open(path(name), false)) {
                     found.add(describe(name, file));
                 }
@@ -133,9 +136,9 @@ public final class LogInspector {
     }
 
     /**
-     * Shows the batches of one file, in order, up to the first place where no whole one stands.
+     * Passes the batches of a segment to the visitor in order, up to the first invalid batch.
      *
-     * @return where that is
+     * @return the file offset after the last visited batch
      */
     public long visit(SegmentInfo segment, BatchVisitor visitor) throws IOException {
         String name = segment.path().substring(directory.length() + 1);
@@ -163,7 +166,7 @@ public final class LogInspector {
         }
     }
 
-    /** Reads everything, as the log itself does when it is opened. */
+    /** Verifies the whole log with the same checks that run when a member opens it. */
     public Verdict verify() throws IOException {
         Verdict verdict = look();
         for (int looks = 1; looks < LOOKS && verdict.damage != null; looks++) {
@@ -172,7 +175,7 @@ public final class LogInspector {
         return verdict;
     }
 
-    /** What the log's owner would find if it opened it now, without the newest entries. */
+    /** Returns the state that a member would recover from this log, without filling the cache of recent entries. */
     public Recovered recovered() throws IOException {
         LogRecovery recovery = new LogRecovery(disk, directory, owner(), 0);
         Recovered found = recovery.run();
@@ -186,7 +189,7 @@ public final class LogInspector {
         try {
             return lookOnce();
         } catch (NoSuchFileException e) {
-            return lookOnce(); // Files are given up now and then, not all the time.
+            return lookOnce(); // A segment was compacted meanwhile. That is rare, so one retry is enough.
         }
     }
 
@@ -217,7 +220,7 @@ public final class LogInspector {
                 found.damage());
     }
 
-    /** Whose log this is, as the oldest header that can be read says. */
+    /** Returns the log's owner according to the oldest readable segment header. */
     private SegmentHeader.Owner owner() throws IOException {
         for (String name : names()) {
             try (DiskFile file = disk.open(path(name), false)) {

@@ -18,9 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a log from its segments, oldest first, every batch of it, and changes nothing. A torn tail was never
- * acknowledged and does not count; anything else that is missing is damage, which is named and never passed over in
- * silence. Needs memory for the largest batch, a mark for every 64 KiB, and the newest entries.
+ * Recovers a log by reading every batch of every segment, oldest first, without modifying any file.
+ *
+ * <p>A torn write at the tail was never acknowledged, so it is ignored. Any other missing data is reported as
+ * corruption. Silently truncating the log there would drop entries that a leader counted toward a quorum, and a
+ * candidate without them could then win an election (Raft paper, §5.4.1).
+ *
+ * <p>Recovery needs memory for the largest batch, the sparse index and the cache of recent entries.
  */
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -40,8 +44,8 @@ final class LogRecovery {
     private long end;
     private boolean closed;
     /**
-     * A truncation went back behind the beginning: a compaction was interrupted that would have removed this segment too.
-     * The log begins with the next one.
+     * Whether a truncation record refers to an entry before the start of the log. This happens when a crash interrupted
+     * a compaction that would have removed this segment too. The log then starts at the next segment.
      */
     private boolean headless;
 
@@ -54,37 +58,37 @@ final class LogRecovery {
         this.cacheBytes = cacheBytes;
     }
 
-    /** What the log comes to. */
+    /** Returns the log's state after replaying all readable batches. */
     LogState state() {
         return state;
     }
 
-    /** The segments that can be read, oldest first. */
+    /** Returns the readable segments, oldest first. */
     List<Segment> segments() {
         return segments;
     }
 
-    /** The number of the last batch. */
+    /** Returns the number of the last readable batch. */
     long lastBatch() {
         return lastBatch;
     }
 
-    /** Where in the last segment its last batch ends. */
+    /** Returns the offset after the last batch in the last segment. */
     long end() {
         return end;
     }
 
-    /** Whether the last batch says that the log was closed. */
+    /** Returns whether the log ends with the marker of a clean shutdown. */
     boolean isClosed() {
         return closed;
     }
 
-    /** A sequence that no file has had. */
+    /** Returns a segment sequence number that is higher than that of every existing file. */
     long nextSequence() {
         return nextSequence;
     }
 
-    /** Files that have no part in the log because they stand behind the damage. */
+    /** Returns the names of the segment files that are unusable because they follow the corruption. */
     List<String> superseded() {
         return superseded;
     }
@@ -194,7 +198,8 @@ final class LogRecovery {
                             + header.prev());
             return;
         }
-        state.foundHardState(header.hardState()); // After a repair it may be newer than all that is left before.
+        // After a repair, this header can hold a newer hard state than all earlier batches.
+        state.foundHardState(header.hardState());
         Segment segment = new Segment(path, header, file);
         segments.add(segment);
         SegmentScanner scanner = new SegmentScanner(file, segment.salt());
@@ -204,7 +209,9 @@ final class LogRecovery {
         }
     }
 
-    /** Null if it cannot be read, or is that of another file. */
+    /**
+     * Reads a segment header. Returns null if it is corrupt, or if its sequence number does not match the file name.
+     */
     static @Nullable SegmentHeader readHeader(DiskFile file, String name) throws IOException {
         SegmentHeader header = SegmentHeader.decode(WholeReads.read(file, ByteBuffer.allocate(SegmentHeader.BYTES), 0));
         return header != null && header.sequence() == Segment.sequence(name) ? header : null;
@@ -231,7 +238,7 @@ final class LogRecovery {
                 return;
             }
             if (batch.header().isClosing()) {
-                closed = true; // It says no more than that, and the next life writes over it.
+                closed = true; // The close marker holds no data, so the next process run overwrites it.
                 return;
             }
             lastBatch++;
@@ -241,7 +248,7 @@ final class LogRecovery {
         }
     }
 
-    /** Notes in the segments what a write did to their entries. */
+    /** Updates the segments' indexes with the reset, truncation and entries of a write. */
     static void place(Write write, Segment segment, long offset, long batchEnd, List<Segment> all) {
         if (write.reset() != null || write.truncateFrom() != 0) {
             long from = write.reset() != null ? 0 : write.truncateFrom();
@@ -274,7 +281,10 @@ final class LogRecovery {
         }
     }
 
-    /** Batches behind an unreadable place tell whether it was durable once. */
+    /**
+     * Distinguishes a torn write from corruption at the end of the log. If a later batch records that the unreadable
+     * data was synced, that data may have been acknowledged, and dropping it could lose committed entries.
+     */
     private void checkTail(int number, Segment segment, SegmentScanner scanner) throws IOException {
         Evidence evidence = new Evidence(lastBatch, state.last(), state.hardState());
         boolean torn = scanner.header() != null;
@@ -294,7 +304,10 @@ final class LogRecovery {
         }
     }
 
-    /** The newest file is gone as a whole: nothing in the others says so but the commit index. */
+    /**
+     * Describes a log that ends before its commit index, which is the only sign that the newest segment file is
+     * missing.
+     */
     private Damage missingEnd(long committed) {
         String path = names.isEmpty() ? directory : path(names.size() - 1);
         long first = state.last().index() + 1;
@@ -309,7 +322,10 @@ final class LogRecovery {
                         + " were committed: later data is missing");
     }
 
-    /** Finds out what was lost from {@code offset} of a file on. */
+    /**
+     * Records corruption at {@code offset} of a segment, and scans the rest of the log to determine which entries were
+     * lost.
+     */
     private void damaged(int number, long offset, boolean keepsFile, String what) throws IOException {
         Evidence evidence = new Evidence(lastBatch, state.last(), state.hardState());
         for (int i = number; i < names.size(); i++) {
@@ -318,6 +334,7 @@ final class LogRecovery {
         String path = path(number);
         long first = state.last().index() + 1;
         long lost = evidence.lastIndex();
+        // Keep the newest readable term and vote. With older ones, the member could vote twice in one term.
         state.foundHardState(later(evidence.hardState(), state.hardState()));
         damage = new Damage(
                 path,
@@ -349,7 +366,10 @@ final class LogRecovery {
         }
     }
 
-    /** The newest entries, as many as fit the memory meant for them, at least one. */
+    /**
+     * Reads the newest entries that fit into the entry cache. The last entry is kept even if it is larger than the
+     * cache.
+     */
     private List<Entry> readTail() throws IOException {
         int begin = segments.size();
         long bytes = 0;

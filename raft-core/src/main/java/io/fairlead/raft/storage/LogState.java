@@ -10,7 +10,10 @@ import io.fairlead.raft.spi.LogStore.Write;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a log comes to, write by write; its entries' bytes and places are others' business. <b>Threads:</b> one. */
+/**
+ * Tracks a log's metadata as writes are applied: its bounds, terms, configurations and hard state. This class is not
+ * thread-safe.
+ */
 final class LogState {
     private HardState hardState = HardState.INITIAL;
     private EntryId beforeFirst = EntryId.ZERO;
@@ -18,7 +21,7 @@ final class LogState {
     private final List<EntryId> terms = new ArrayList<>();
     private final List<ConfigurationEntry> configurations = new ArrayList<>();
 
-    /** The log begins with this segment. */
+    /** Resets the state so that the log starts at the given segment. */
     void begin(SegmentHeader header) {
         terms.clear();
         configurations.clear();
@@ -27,7 +30,10 @@ final class LogState {
         last = header.prev();
     }
 
-    /** Why this cannot have been written here; empty if it can. */
+    /**
+     * Returns the reason why the write is invalid for this log, or an empty string if it is valid. A gap in the indexes
+     * or a decreasing term would break the Log Matching property (Raft paper, §5.3).
+     */
     String objection(Write write) {
         EntryId reset = write.reset();
         EntryId prev = reset == null ? last : reset;
@@ -92,7 +98,7 @@ final class LogState {
         last = index - 1 == beforeFirst.index() ? beforeFirst : new EntryId(termAt(index - 1), index - 1);
     }
 
-    /** The term of an entry that is here. */
+    /** Returns the term of the entry at {@code index}, which must be in the log. */
     private long termAt(long index) {
         long term = beforeFirst.term();
         for (int i = 0; i < terms.size() && terms.get(i).index() <= index; i++) {
@@ -101,7 +107,7 @@ final class LogState {
         return term;
     }
 
-    /** A later one was found behind damage. */
+    /** Sets a hard state that recovery found outside the replayed batches, for example after a corrupt region. */
     void foundHardState(HardState found) {
         hardState = found;
     }

@@ -8,36 +8,42 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Who a data directory belongs to, written when it is first used and when its cluster is {@linkplain #recovered
- * recovered} from a disaster. The body of the {@link ReplacedFile} is {@code version u32 | cluster id u64 | member id u64
- * | incarnation u64 | first cluster id u64 | first incarnation u64 | unfinished u8}, big-endian.
+ * The file that identifies the owner of a data directory. Without it, a member that is started on the wrong directory
+ * would adopt another member's votes and entries. The file is written on first use and by {@linkplain #recovered
+ * disaster recovery}.
  *
- * @param clusterId the cluster
- * @param memberId the member
- * @param incarnation drawn when the directory was formatted or recovered: another one means another disk, or another life
- *     of the cluster
- * @param origin what the directory was formatted with; its logs go on under these names
- * @param unfinished whether the recovery has still to be carried into the groups
- * @param fresh whether this call has formatted it
+ * <p>The body of the {@link ReplacedFile} is {@code version u32 | cluster id u64 | member id u64 | incarnation u64 |
+ * first cluster id u64 | first incarnation u64 | unfinished u8}, big-endian.
+ *
+ * @param clusterId the cluster's ID
+ * @param memberId the member's ID
+ * @param incarnation a random number that changes when the directory is formatted or the cluster is recovered from a
+ *     disaster
+ * @param origin the IDs that the directory was formatted with, which its logs continue to use
+ * @param unfinished whether a disaster recovery has yet to be applied to the Raft groups
+ * @param fresh whether the call that returned this record formatted the directory
  */
 public record MemberFile(
         long clusterId, long memberId, long incarnation, Origin origin, boolean unfinished, boolean fresh) {
     private static final String NAME = "member";
-    private static final int MAGIC = 0x464C4D42; // "FLMB"
+    private static final int MAGIC = 0x464C4D42; // "FLMB" in ASCII
     private static final int VERSION = 2;
 
-    /** The same layout. Marks a directory whose log has commands that releases of format 2 would skip. */
+    /**
+     * Format 3 has the same layout as format 2. It locks out older releases, which would skip log commands that they do
+     * not know.
+     */
     private static final int STRICT_VERSION = 3;
 
     private static final int BYTES = 45;
 
-    /** Cluster and incarnation as they were when the directory was formatted. */
+    /** The cluster ID and incarnation that the directory was formatted with. */
     public record Origin(long clusterId, long incarnation) {}
 
     /**
-     * Reads the file, or writes it if the directory is new.
+     * Reads the member file, or creates it if the directory is new.
      *
-     * @throws IOException if the directory belongs to another cluster or member, is damaged, or the disk fails
+     * @throws IOException if the directory belongs to another cluster or member, the file is corrupt, or the disk fails
      */
     public static MemberFile openOrCreate(Disk disk, long clusterId, long memberId, LongSupplier incarnations)
             throws IOException {
@@ -69,9 +75,9 @@ public record MemberFile(
     }
 
     /**
-     * Reads the file, if there is one.
+     * Reads the member file, if it exists.
      *
-     * @throws IOException if it is damaged, of another version, or the disk fails
+     * @throws IOException if the file is corrupt or has an unsupported format, or the disk fails
      */
     public static Optional<MemberFile> read(Disk disk) throws IOException {
         Optional<ByteBuffer> body;
@@ -101,22 +107,25 @@ public record MemberFile(
                 false));
     }
 
-    /** The same member in a new life of its cluster, which the groups have still to be told. */
+    /**
+     * Returns a copy with the new cluster ID and incarnation of a disaster recovery that has yet to be applied to the
+     * Raft groups.
+     */
     public MemberFile recovered(long newClusterId, long newIncarnation) {
         return new MemberFile(newClusterId, memberId, newIncarnation, origin, true, false);
     }
 
-    /** The same, with all groups told. */
+    /** Returns a copy that marks the disaster recovery as applied to all Raft groups. */
     public MemberFile finished() {
         return new MemberFile(clusterId, memberId, incarnation, origin, false, fresh);
     }
 
-    /** Replaces what was written before; durable when this returns. */
+    /** Atomically replaces the member file. The change is durable when this method returns. */
     public void write(Disk disk) throws IOException {
         write(disk, !fresh && isStrict(disk) ? STRICT_VERSION : VERSION);
     }
 
-    /** Raises the directory to format 3, for good; durable when this returns. */
+    /** Permanently upgrades the data directory to format 3. The change is durable when this method returns. */
     public static void requireStrictReaders(Disk disk) throws IOException {
         if (!isStrict(disk)) {
             read(disk).orElseThrow(() -> new NoSuchFileException(NAME)).write(disk, STRICT_VERSION);

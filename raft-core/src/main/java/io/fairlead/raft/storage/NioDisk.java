@@ -18,18 +18,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The real disk: a directory of the file system. <b>Threads:</b> any. */
+/** A {@link Disk} backed by a directory of the file system. This class is thread-safe. */
 public final class NioDisk implements Disk {
     /**
-     * What this process has locked, by file. It must not open such a file again: POSIX takes all its locks on a file from
-     * a process that closes the file, however often it is open.
+     * The files that this process has locked. They must not be opened again, because POSIX releases all of a process's
+     * locks on a file when any of its descriptors is closed.
      */
     private static final Map<Path, FileChannel> LOCKS = new HashMap<>();
 
     private final Path root;
     private final boolean readOnly;
 
-    /** A tree under {@code root}, which is created when the first file is. */
+    /** Creates a disk for the directory tree under {@code root}, which does not have to exist yet. */
     public NioDisk(Path root) {
         this(root, false);
     }
@@ -39,7 +39,7 @@ public final class NioDisk implements Disk {
         this.readOnly = readOnly;
     }
 
-    /** A tree that is looked at while it may belong to somebody else: files are opened for reading, writes fail. */
+    /** Returns a disk that opens files read-only, for inspecting a directory that another process may be using. */
     public static NioDisk readOnly(Path root) {
         return new NioDisk(root, true);
     }
@@ -117,7 +117,7 @@ public final class NioDisk implements Disk {
                         return () -> unlock(file, channel);
                     }
                 } catch (OverlappingFileLockException e) {
-                    // Another class loader's copy of this class holds it: the answer is the same.
+                    // A copy of this class in another class loader holds the lock, so report the file as locked.
                 }
                 channel.close();
             }

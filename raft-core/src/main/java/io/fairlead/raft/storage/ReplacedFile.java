@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that is only ever replaced as a whole, by rename: what is read is what was written last, or the one before
- * it, and never a mixture.
+ * A small file that is replaced atomically by a rename. After a crash it has either the old or the new contents;
+ * overwriting it in place could leave a mixture.
  *
  * <p>Layout, big-endian: {@code magic u32 | crc32c of the body u32 | body}.
  *
- * <p><b>Threads:</b> one at a time.
+ * <p><b>Threads:</b> not thread-safe.
  */
 public final class ReplacedFile {
     private static final int HEADER_BYTES = 8;
@@ -24,7 +24,7 @@ public final class ReplacedFile {
     private final String path;
     private final int magic;
 
-    /** The file is there and is not what was written. */
+    /** Thrown when the file exists but is corrupt. */
     public static final class DamagedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -34,8 +34,10 @@ public final class ReplacedFile {
     }
 
     /**
-     * @param directory where it is; empty for the root
-     * @param magic tells this kind of file from others
+     * Creates a handle for the file without accessing the disk.
+     *
+     * @param directory the parent directory, or an empty string for the root
+     * @param magic the magic number that identifies the file type
      */
     public ReplacedFile(Disk disk, String directory, String name, int magic) {
         this.disk = disk;
@@ -45,16 +47,18 @@ public final class ReplacedFile {
     }
 
     /**
-     * The body that was written last; empty if there is no file. Durable when this returns.
+     * Returns the file's body, or empty if the file does not exist. The returned contents are durable.
      *
-     * @throws DamagedException if it is damaged
+     * @throws DamagedException if the file is corrupt
      * @throws IOException if the disk fails
      */
     public Optional<ByteBuffer> read() throws IOException {
         if (!disk.exists(path)) {
             return Optional.empty();
         }
-        disk.syncDirectory(directory); // An earlier life may have failed to make durable what can be seen.
+        // An earlier process may have crashed between the rename and the directory sync. Without this sync, a power
+        // loss could undo contents that the caller has acted on.
+        disk.syncDirectory(directory);
         try (DiskFile file = disk.open(path, false)) {
             long size = file.size();
             if (size < HEADER_BYTES || size > MAX_BYTES) {
@@ -68,7 +72,7 @@ public final class ReplacedFile {
         }
     }
 
-    /** Replaces what was written before; durable when this returns. */
+    /** Atomically replaces the file's contents. The change is durable when this method returns. */
     public void write(ByteBuffer body) throws IOException {
         if (body.remaining() > MAX_BYTES - HEADER_BYTES) {
             throw new IOException(path + " cannot have " + body.remaining() + " bytes: a file of that size would be"
@@ -81,13 +85,14 @@ public final class ReplacedFile {
         disk.delete(draft);
         try (DiskFile file = disk.open(draft, true)) {
             file.write(content, 0);
+            // Sync before the rename, or a power loss could replace the old file with an incomplete one.
             file.sync();
         }
         disk.rename(draft, path);
         disk.syncDirectory(directory);
     }
 
-    /** There is no file any more; durable when this returns. */
+    /** Deletes the file. The deletion is durable when this method returns. */
     public void delete() throws IOException {
         if (disk.exists(path)) {
             disk.delete(path);

@@ -9,9 +9,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * One file of the log and where its entries stand in it.
+ * One file of the log, with an index of its entries.
  *
- * <p><b>Threads:</b> changed by the writer; others may look up and read entries at the same time.
+ * <p><b>Threads:</b> only the log writer modifies a segment; other threads may read entries concurrently.
  */
 final class Segment implements AutoCloseable {
     static final String SUFFIX = ".log";
@@ -34,7 +34,7 @@ final class Segment implements AutoCloseable {
         this.bytes = header.fileBytes();
     }
 
-    /** The same entries in another file. */
+    /** Returns a segment with the same index that is backed by a copy of the file. */
     Segment movedTo(SegmentHeader newHeader, DiskFile newFile) {
         Segment moved = new Segment(path, newHeader, newFile);
         moved.index = index;
@@ -47,7 +47,7 @@ final class Segment implements AutoCloseable {
         return HexFormat.of().toHexDigits(sequence) + SUFFIX;
     }
 
-    /** The sequence that a file's name tells; 0 if it is not the name of a segment. */
+    /** Parses the sequence number from a segment's file name. Returns 0 for other names. */
     static long sequence(String name) {
         int end = name.indexOf(SUFFIX);
         try {
@@ -69,39 +69,44 @@ final class Segment implements AutoCloseable {
         return header.prev();
     }
 
-    /** How large the file is. */
+    /** Returns the size of the file, including preallocated space. */
     long bytes() {
         return bytes;
     }
 
-    /** How much of it is written. */
+    /** Returns the number of bytes that the header and the batches occupy. */
     long used() {
         return used;
     }
 
-    /** The lowest index from which a batch in this segment has ever removed entries. */
+    /** Returns the lowest index from which a batch in this segment has truncated the log. */
     long lowestCut() {
         return lowestCut;
     }
 
-    /** Notes that a batch in this segment removes entries, here or in earlier segments. */
+    /**
+     * Records that a batch in this segment truncates the log from the given index, which may be in an earlier segment.
+     */
     void cuts(long from) {
         lowestCut = Math.min(lowestCut, from);
     }
 
-    /** Notes the entries of a batch that ends at {@code batchEnd}, the first of which stands at {@code offset}. */
+    /**
+     * Adds the entries of a batch to the index. The first entry starts at {@code offset}, and the batch ends at
+     * {@code batchEnd}.
+     */
     void add(List<Entry> entries, int offset, int batchEnd) {
         index = index.with(entries, offset, batchEnd);
         used = batchEnd;
         bytes = Math.max(bytes, batchEnd);
     }
 
-    /** Forgets entries from {@code from} on. */
+    /** Removes the entries at or after {@code from} from the index. The file is unchanged. */
     void truncateFrom(long from) {
         index = index.truncatedFrom(from);
     }
 
-    /** Writes the footer behind the last batch, at the end of the file. */
+    /** Writes the footer at the end of the file, after the last batch. */
     void seal(long lastBatch, EntryId last, long end) throws IOException {
         SegmentFooter footer = new SegmentFooter(lastBatch, last, end, index);
         long at = Math.max(bytes - footer.bytes(), end);
@@ -109,7 +114,7 @@ final class Segment implements AutoCloseable {
         bytes = at + footer.bytes();
     }
 
-    /** Reads entries from {@code from} on, up to {@code to} (exclusive), about {@code maxBytes}, into {@code target}. */
+    /** Adds the entries in {@code [from, to)} to {@code target}, stopping after about {@code maxBytes}. */
     void read(long from, long to, int maxBytes, List<Entry> target) throws IOException {
         SegmentIndex known = index;
         long end = Math.min(to, known.last() + 1);
@@ -119,7 +124,9 @@ final class Segment implements AutoCloseable {
         new Walk(known, from, end, maxBytes).into(target);
     }
 
-    /** Goes from a mark over the batches behind it, in one read wherever that is enough. */
+    /**
+     * Reads entries sequentially from the nearest position in the sparse index, with a single disk read where possible.
+     */
     private final class Walk {
         private final SegmentIndex known;
         private final long end;
@@ -159,7 +166,7 @@ final class Segment implements AutoCloseable {
                 }
                 if (!isInBlock(Entry.HEADER_BYTES) || !isInBlock(entryLength())) {
                     if (taken > 0) {
-                        return; // The rest would be another read.
+                        return; // Return the entries read so far instead of issuing another disk read.
                     }
                     load(Math.max(Entry.HEADER_BYTES, isInBlock(Entry.HEADER_BYTES) ? entryLength() : 0));
                     load(entryLength());
@@ -210,7 +217,10 @@ final class Segment implements AutoCloseable {
             return at >= blockAt && at + length <= blockAt + block.limit();
         }
 
-        /** Reads what is probably needed from here on, at least {@code length} bytes. */
+        /**
+         * Buffers at least {@code length} bytes from the current offset, and reads ahead as far as the request probably
+         * needs.
+         */
         private void load(long length) throws IOException {
             if (isInBlock(length)) {
                 return;
@@ -223,7 +233,7 @@ final class Segment implements AutoCloseable {
             }
         }
 
-        /** Nothing that is asked for stands behind this. */
+        /** Returns an upper bound for the file offset at which the requested entries end. */
         private long endOfInterest() {
             int beyond = known.markAtOrBefore(end - 1) + 1;
             return beyond < known.marks() ? known.offsetAt(beyond) : bytes;

@@ -8,17 +8,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the files of segments, and takes back those that are not needed any more. A file gets a segment's name only when
- * its header and its space are durable, so a name always stands for a segment.
+ * Creates, preallocates and recycles segment files. A file is renamed to a segment name only after its header and space
+ * are durable. Otherwise recovery could not distinguish a half-created file from a corrupt segment.
  *
- * <p><b>Threads:</b> {@link #create} and {@link #copy} belong to the writer, the rest to anyone; only one at a time is
- * busy with the spare file.
+ * <p><b>Threads:</b> only the log writer calls {@link #create} and {@link #copy}; any thread may call the other
+ * methods. One thread at a time claims the spare file.
  */
 final class SegmentFiles implements AutoCloseable {
     private static final String SPARE = "spare";
     private static final String DRAFT_SUFFIX = ".new";
     private static final int CHUNK_BYTES = 1 << 20;
-    /** Not on the heap, from where they would be copied first; few enough to stay in the processor's cache. */
+    /**
+     * Zeros for preallocation. The buffer is direct to avoid a copy for each write, and small enough to stay in the CPU
+     * cache.
+     */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(128 << 10).asReadOnlyBuffer();
 
     private static final int SYNC_EVERY_BYTES = 8 << 20;
@@ -29,7 +32,7 @@ final class SegmentFiles implements AutoCloseable {
     private final int segmentBytes;
     private final AtomicReference<@Nullable Spare> spare = new AtomicReference<>();
 
-    /** A file whose space is there; without a file: somebody is busy with it. */
+    /** A preallocated file for the next segment. A null file means that a thread has claimed the spare file. */
     private record Spare(@Nullable DiskFile file, long bytes) {}
 
     private static final Spare BUSY = new Spare(null, 0);
@@ -41,10 +44,10 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /**
-     * Begins a segment: in the spare file if it is there and large enough, else in a small new one, so that the writer
-     * does not wait for space it may never need.
+     * Creates a segment in the preallocated spare file, if that is ready and large enough. Otherwise uses a small new
+     * file, so that the writer does not wait for space that it may never need.
      *
-     * @param leastBytes how much must fit into it
+     * @param leastBytes the minimum size of the file
      */
     Segment create(SegmentHeader header, long leastBytes) throws IOException {
         Spare ready = spare.get();
@@ -57,7 +60,7 @@ final class SegmentFiles implements AutoCloseable {
             ready.file.close();
             throw e;
         } finally {
-            spare.set(null); // Only now is the name free for the next one.
+            spare.set(null); // Release the claim only after the rename, because the next spare file has the same name.
         }
     }
 
@@ -74,8 +77,9 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /**
-     * Replaces a segment by a copy up to {@code end}. A process whose sync failed may have left in the page cache what
-     * is not on the disk, and later syncs of that file would not notice: a copy that is synced is there for certain.
+     * Replaces a segment with a synced copy of its first {@code end} bytes. After a failed sync, the page cache can
+     * hold data that is not on disk, and syncing the same file again does not write it. Without the copy, a restarted
+     * member could acknowledge entries that a power loss would erase.
      */
     Segment copy(Segment segment, long end) throws IOException {
         String draft = Segment.name(segment.header.sequence()) + DRAFT_SUFFIX;
@@ -121,6 +125,7 @@ final class SegmentFiles implements AutoCloseable {
     private void name(String from, DiskFile file, SegmentHeader header) throws IOException {
         file.write(header.encode(), 0);
         file.sync();
+        // The rename needs a directory sync, or a power loss could drop the segment and its acknowledged entries.
         disk.rename(path(from), path(Segment.name(header.sequence())));
         disk.syncDirectory(directory);
     }
@@ -137,18 +142,18 @@ final class SegmentFiles implements AutoCloseable {
             unsynced += zeros.remaining();
             file.write(zeros, at);
             if (unsynced >= SYNC_EVERY_BYTES) {
-                file.sync(); // In small portions, lest a writer's sync waits for all of it.
+                file.sync(); // Sync in small steps, so that a sync of the log never waits for the whole preallocation.
                 unsynced = 0;
             }
         }
     }
 
-    /** Tells if the spare file is there, or somebody is busy with it. */
+    /** Returns whether the spare file is ready or a thread has claimed it. */
     boolean hasSpare() {
         return spare.get() != null;
     }
 
-    /** Gets the spare file ready, if it is not there and nobody is busy with it. */
+    /** Preallocates the spare file, unless it is ready or another thread has claimed it. */
     void prepareSpare() throws IOException {
         if (!spare.compareAndSet(null, BUSY)) {
             return;
@@ -161,7 +166,10 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    /** On a disk that is nearly full the attempt must not keep what others need: it is taken back as a whole. */
+    /**
+     * Creates a zero-filled file. Deletes it on failure, so that it does not use up the last space of a nearly full
+     * disk.
+     */
     private DiskFile fillAnew(String name, long bytes) throws IOException {
         DiskFile file = openAnew(name);
         try {
@@ -176,13 +184,13 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /**
-     * Gives up a segment: its file becomes the spare one if none is there, else it is deleted. Durable on return; if it
-     * fails, it can be tried again.
+     * Recycles a segment's file as the spare file if one is needed, and otherwise deletes it. The removal is durable
+     * when this method returns. A failed call can be retried.
      */
     void retire(Segment segment) throws IOException {
         segment.close();
         if (segment.bytes() < segmentBytes
-                || !disk.exists(segment.path) // An attempt that failed may have renamed it.
+                || !disk.exists(segment.path) // A failed attempt may have renamed the file already.
                 || !spare.compareAndSet(null, BUSY)) {
             disk.delete(segment.path);
             disk.syncDirectory(directory);
@@ -191,7 +199,9 @@ final class SegmentFiles implements AutoCloseable {
         Spare made = null;
         try {
             disk.rename(segment.path, path(SPARE));
-            disk.syncDirectory(directory); // Before it is written to: it must not be found as what it was.
+            // Make the rename durable before reusing the file. Otherwise a crash could bring back the old segment name
+            // with new contents, which would look like corruption.
+            disk.syncDirectory(directory);
             made = new Spare(disk.open(path(SPARE), false), segment.bytes());
         } finally {
             spare.set(made);
@@ -199,9 +209,9 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /**
-     * Deletes what a crash left of files that had not become segments.
+     * Deletes the temporary and spare files of an earlier process run.
      *
-     * @param isWhole whether nothing of the log is missing: then what a repair had kept goes as well
+     * @param isWhole whether the log is intact, in which case files that a repair set aside are deleted too
      */
     void deleteLeftovers(boolean isWhole) throws IOException {
         boolean found = false;

@@ -8,16 +8,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a sealed segment: where its batches end and where about every 64th KiB of its entries begins. Layout:
- * docs/internals/log-format.md. Whoever reads all batches needs none; it is for who wants to look one entry up.
+ * The footer of a sealed segment, with the end offset of its batches and its sparse index. The footer only helps to
+ * look up single entries; recovery reads all batches and does not depend on it. See docs/internals/log-format.md.
  *
  * @param lastBatch the number of the last batch
  * @param last the last entry of the log when the segment was sealed
- * @param end where the last batch ends
- * @param index the entries that had their valid version here then
+ * @param end the offset after the last batch
+ * @param index the segment's index when it was sealed
  */
 record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index) {
-    private static final long MAGIC = 0x464C_464F_4F54_4552L; // FLFOOTER
+    private static final long MAGIC = 0x464C_464F_4F54_4552L; // "FLFOOTER" in ASCII
     static final int TRAILER_BYTES = 64;
     private static final int MARK_BYTES = 16;
 
@@ -41,7 +41,7 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
         return bytes.putInt(crc(bytes) ^ salt).flip();
     }
 
-    /** Reads the end of a file; null if no footer of this segment stands there. */
+    /** Reads the footer at the end of a file. Returns null if there is no valid footer for this segment. */
     static @Nullable Summary read(DiskFile file, int salt) throws IOException {
         long size = file.size();
         if (size < SegmentHeader.BYTES + TRAILER_BYTES) {
@@ -69,10 +69,10 @@ record SegmentFooter(long lastBatch, EntryId last, long end, SegmentIndex index)
                 (int) marks);
     }
 
-    /** A footer without its marks. */
+    /** The fields of a footer, without the sparse index. */
     record Summary(long lastBatch, EntryId last, long firstIndex, long lastIndex, long end, int marks) {}
 
-    /** The checksum of all before the buffer's position. */
+    /** Returns the checksum of the bytes before the buffer's position. */
     private static int crc(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().flip());

@@ -8,25 +8,27 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first 128 bytes of a segment, durable before the file gets its name. Layout: docs/internals/log-format.md.
+ * The first 128 bytes of a segment, which are durable before the file gets its final name. See
+ * docs/internals/log-format.md.
  *
- * @param sequence counts segments; never reused, so that a batch of a recycled file cannot pass for one of this
- * @param owner whose log this is
- * @param firstBatch the number of the first batch that is written here
- * @param prev the last entry of the log when the segment was begun
- * @param hardState the newest when the segment was begun, so that older segments may go
- * @param fileBytes the file was this long when it was begun: a shorter one has been cut
+ * @param sequence the segment's number; never reused, or old batches in a recycled file would pass the checksum
+ * @param owner the member that owns the log
+ * @param firstBatch the number of the first batch in this segment
+ * @param prev the last entry of the log when the segment was created
+ * @param hardState the hard state when the segment was created; without this copy, compacting older segments could lose
+ *     the term and vote
+ * @param fileBytes the initial file size; without it, a truncated file would look like a shorter log
  */
 record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, HardState hardState, long fileBytes) {
     static final int BYTES = 128;
     private static final int VERSION = 2;
     private static final int FIRST_VERSION = 1;
-    private static final long MAGIC = 0x464C_5345_474D_4E54L; // FLSEGMNT
+    private static final long MAGIC = 0x464C_5345_474D_4E54L; // "FLSEGMNT" in ASCII
     private static final int CRC = 12;
     private static final int IDENTITY = 16;
     private static final int IDENTITY_END = 56;
 
-    /** Cluster, group, member and the member's incarnation. */
+    /** Identifies a log's owner by cluster, group, member and incarnation. */
     record Owner(long cluster, long group, long member, long incarnation) {
         @Override
         public String toString() {
@@ -35,7 +37,10 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
         }
     }
 
-    /** What makes a batch belong to a segment: the checksum of its sequence and owner. */
+    /**
+     * Returns the salt that binds batch checksums to one segment: the checksum of the segment's sequence number and
+     * owner.
+     */
     static int salt(long sequence, Owner owner) {
         ByteBuffer identity = ByteBuffer.allocate(IDENTITY_END - IDENTITY);
         putIdentity(identity, sequence, owner);
@@ -75,9 +80,9 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
     }
 
     /**
-     * Reads a header; null if there is none or it is damaged.
+     * Decodes a segment header. Returns null if it is missing or corrupt.
      *
-     * @throws IOException if it is whole, but of a format that is not read here
+     * @throws IOException if the header has an unsupported format version
      */
     static @Nullable SegmentHeader decode(ByteBuffer bytes) throws IOException {
         if (bytes.remaining() < BYTES || bytes.getLong(0) != MAGIC) {
@@ -85,7 +90,8 @@ record SegmentHeader(long sequence, Owner owner, long firstBatch, EntryId prev, 
         }
         int version = bytes.getInt(8);
         boolean whole = bytes.getInt(CRC) == crc(bytes);
-        if (version == FIRST_VERSION || (whole && version != VERSION)) { // The first one had a shorter header.
+        // Format 1 had a shorter header, so its checksum cannot be verified here.
+        if (version == FIRST_VERSION || (whole && version != VERSION)) {
             throw new IOException("a log segment has format " + version + ", this version reads format " + VERSION
                     + ": start the version that wrote it (another release of Fairlead)");
         }

@@ -5,17 +5,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which entries have their valid version in a segment, and where about every 64th KiB of them begins: from such a mark
- * on they are found one behind the other. Sixteen bytes of memory per mark, whatever the entries' size.
+ * A sparse index of the live entries in a segment. About every 64 KiB, a <em>mark</em> records an entry's file offset;
+ * other entries are found by scanning from the previous mark. Each mark takes 16 bytes of memory.
  *
- * <p>Between two marks no entry is cut off by a truncation: behind one there is always a mark.
+ * <p>The first entry after a truncation always gets a mark. Otherwise a scan would return the truncated entries, which
+ * are still in the file.
  *
- * <p><b>Threads:</b> immutable. Newer indexes share the arrays of older ones, which do not look beyond their own count.
+ * <p><b>Threads:</b> immutable. A newer index shares the arrays of older ones, which never read beyond their own mark
+ * count.
  */
 final class SegmentIndex {
     static final int MARK_EVERY_BYTES = 64 << 10;
 
-    /** What a segment knows that has no entry. */
+    /** The index of a segment without entries. */
     static final SegmentIndex EMPTY = new SegmentIndex(new long[4], new int[4], new int[4], 0, 1, 0, true);
 
     private final long[] indexes;
@@ -24,7 +26,7 @@ final class SegmentIndex {
     private final int marks;
     private final long first;
     private final long last;
-    /** Whether the next entry does not simply follow the last one in the file. */
+    /** Whether the next entry's offset must be indexed, because the index is empty or was just truncated. */
     private final boolean broken;
 
     private SegmentIndex(
@@ -38,7 +40,10 @@ final class SegmentIndex {
         this.broken = broken;
     }
 
-    /** Adds the entries of a batch, the first of which stands at {@code offset}; called by one thread. */
+    /**
+     * Returns an index that also covers a batch whose first entry starts at {@code offset}. Only one thread may call
+     * this method.
+     */
     SegmentIndex with(List<Entry> entries, int offset, int batchEnd) {
         if (entries.isEmpty()) {
             return this;
@@ -49,7 +54,7 @@ final class SegmentIndex {
         int count = marks;
         int at = offset;
         boolean mark = broken;
-        if (broken) { // Older indexes may still look at what stands behind the count.
+        if (broken) { // Copy the arrays, because older indexes may still read the slots that would be overwritten.
             newIndexes = Arrays.copyOf(newIndexes, Math.max(4, count * 2));
             newOffsets = Arrays.copyOf(newOffsets, newIndexes.length);
             newEnds = Arrays.copyOf(newEnds, newIndexes.length);
@@ -81,7 +86,7 @@ final class SegmentIndex {
                 false);
     }
 
-    /** Without the entries from {@code index} on. */
+    /** Returns a copy without the entries at or after {@code index}. */
     SegmentIndex truncatedFrom(long index) {
         if (index > last || isEmpty()) {
             return this;
@@ -100,12 +105,12 @@ final class SegmentIndex {
         return last < first;
     }
 
-    /** The first entry. */
+    /** Returns the log index of the first entry. */
     long first() {
         return first;
     }
 
-    /** The last entry; less than {@code first} if there is none. */
+    /** Returns the log index of the last entry, which is less than the first index if the segment is empty. */
     long last() {
         return last;
     }
@@ -114,23 +119,23 @@ final class SegmentIndex {
         return marks;
     }
 
-    /** The last mark that is not behind an entry that is here. */
+    /** Returns the last mark (sparse index slot) at or before the given entry, which must be in this segment. */
     int markAtOrBefore(long index) {
         int found = Arrays.binarySearch(indexes, 0, marks, index);
         return found >= 0 ? found : -found - 2;
     }
 
-    /** The entry that a mark stands at. */
+    /** Returns the log index of the entry in the given slot of the sparse index. */
     long indexAt(int mark) {
         return indexes[mark];
     }
 
-    /** Where it stands. */
+    /** Returns the file offset of the entry in the given slot of the sparse index. */
     int offsetAt(int mark) {
         return offsets[mark];
     }
 
-    /** Where the batch ends in which it stands. */
+    /** Returns the end offset of the batch that contains the entry in the given slot of the sparse index. */
     int batchEndAt(int mark) {
         return batchEnds[mark];
     }

@@ -6,10 +6,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment's batches one behind the other, through a window that is never larger than 1 MiB or the largest
- * batch.
+ * Reads a segment's batches sequentially. The read buffer holds at most 1 MiB, or one batch if that is larger.
  *
- * <p><b>Threads:</b> one.
+ * <p><b>Threads:</b> not thread-safe.
  */
 final class SegmentScanner {
     private static final int WINDOW_BYTES = 1 << 20;
@@ -21,7 +20,7 @@ final class SegmentScanner {
     private long windowAt;
     private long position;
 
-    /** Starts behind the header. */
+    /** Creates a scanner that starts after the segment header. */
     SegmentScanner(DiskFile file, int salt) throws IOException {
         this(file, salt, SegmentHeader.BYTES);
     }
@@ -33,7 +32,7 @@ final class SegmentScanner {
         this.position = position;
     }
 
-    /** Where the next batch should stand. */
+    /** Returns the file offset at which the next batch is expected. */
     long position() {
         return position;
     }
@@ -43,8 +42,8 @@ final class SegmentScanner {
     }
 
     /**
-     * The batch at {@link #position}, which moves behind it; null if no whole one stands there. Its entries are valid
-     * until the next call.
+     * Reads the batch at {@link #position} and advances past it. Returns null if there is no intact batch. The entries
+     * are valid until the next call.
      */
     @Nullable Batch next() throws IOException {
         Batch.Header header = header();
@@ -55,7 +54,7 @@ final class SegmentScanner {
         return batch;
     }
 
-    /** The header at {@link #position}, which stays; null if none stands there. */
+    /** Returns the batch header at {@link #position} without advancing, or null if there is no valid header. */
     Batch.@Nullable Header header() throws IOException {
         if (!load(Batch.HEADER_BYTES)) {
             return null;
@@ -68,16 +67,16 @@ final class SegmentScanner {
         try {
             return load(header.bytes()) ? Batch.decode(header, window, at()) : null;
         } catch (IllegalArgumentException e) {
-            return null; // The checksum is right, but what it covers is no batch of this format.
+            return null; // The checksum matches, but the batch is malformed.
         }
     }
 
-    /** Moves behind a batch whose header can be read and whose body cannot. */
+    /** Skips a batch without reading its body. */
     void skip(Batch.Header header) {
         position += header.bytes();
     }
 
-    /** Moves on to the next place where a batch's header stands, at least one byte; false if there is none. */
+    /** Advances by at least one byte to the next valid batch header. Returns false if there is none. */
     boolean seekHeader() throws IOException {
         position++;
         while (load(Batch.HEADER_BYTES)) {
@@ -85,7 +84,8 @@ final class SegmentScanner {
             int end = window.limit() - Batch.HEADER_BYTES;
             while (at <= end && window.getInt(at) != Batch.MAGIC) {
                 boolean zeros = at + Long.BYTES <= window.limit() && window.getLong(at) == 0;
-                at += zeros ? Long.BYTES : 1; // No header begins with a zero, and most of a segment's rest is zeros.
+                // Skip zeros quickly: they fill most unused space, and no header starts with a zero.
+                at += zeros ? Long.BYTES : 1;
             }
             position = windowAt + at;
             if (at <= end) {
@@ -98,7 +98,7 @@ final class SegmentScanner {
         return false;
     }
 
-    /** Whether any byte from {@code from} on is not zero. */
+    /** Returns whether the file has a non-zero byte at or after {@code from}. */
     boolean hasContentFrom(long from) throws IOException {
         long before = position;
         position = from;
@@ -122,7 +122,7 @@ final class SegmentScanner {
         return (int) (position - windowAt);
     }
 
-    /** Makes {@code length} bytes from the position on present in the window; false if the file ends before. */
+    /** Loads {@code length} bytes at the current position into the buffer. Returns false if the file is too short. */
     private boolean load(int length) throws IOException {
         if (length > size - position) {
             return false;

@@ -16,13 +16,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write-ahead log: a sequence of {@linkplain Batch batches} in segments of a fixed size, written strictly forwards.
- * Nothing is ever overwritten: a truncation is a record, and the entries behind it count from there on.
+ * The write-ahead log: an append-only sequence of {@linkplain Batch batches} in preallocated segment files. Entries are
+ * never overwritten, because a torn overwrite could destroy acknowledged data. A truncation is appended as a record
+ * instead.
  *
- * <p>All segments but the newest are sealed: durable, and closed by a {@linkplain SegmentFooter footer}. The newest is
- * copied whenever the log is opened, so whatever happened to earlier writes and syncs, what was found is durable.
+ * <p>All segments except the newest are sealed: they are synced and end with a {@linkplain SegmentFooter footer}.
+ * Opening the log copies and syncs the newest segment, so all recovered entries are durable even if an earlier sync
+ * failed.
  *
- * <p><b>Threads:</b> {@link #append} and {@link #sync} belong to one writer; everything else may be called beside it.
+ * <p><b>Threads:</b> a single writer calls {@link #append} and {@link #sync}; other methods may be called concurrently
+ * with it.
  */
 public final class SegmentedLog implements LogStore {
     private static final int INITIAL_BUFFER_BYTES = 16 * 1024;
@@ -38,10 +41,10 @@ public final class SegmentedLog implements LogStore {
     private final Recovered recovered;
     private final List<String> superseded;
 
-    /** Oldest first. Replaced, never changed. */
+    /** An immutable list of the segments, oldest first. */
     private final AtomicReference<List<Segment>> segments;
 
-    /** No part of the log any more, but perhaps still there. */
+    /** Compacted segments whose files have yet to be recycled or deleted. */
     private final Queue<Segment> retiring = new ArrayDeque<>();
 
     private final AtomicReference<EntryId> beforeFirst;
@@ -56,9 +59,9 @@ public final class SegmentedLog implements LogStore {
     private boolean failed;
 
     /**
-     * Opens the log in {@code directory}, which is created if need be.
+     * Opens the log in {@code directory}, creating the directory if necessary.
      *
-     * @throws IOException if the disk fails. Damage is no failure: see {@link LogStore.Recovered#damage()}
+     * @throws IOException if the disk fails. Corruption is reported by {@link LogStore.Recovered#damage()} instead
      */
     public static SegmentedLog open(Disk disk, String directory, LogSettings settings) throws IOException {
         disk.createDirectories(directory);
@@ -101,10 +104,13 @@ public final class SegmentedLog implements LogStore {
         this.position = recovery.end();
         this.lastBatch = recovery.lastBatch();
         this.nextSequence = recovery.nextSequence();
-        this.failed = true; // Until the end of begin().
+        this.failed = true; // Reject writes until the recovered entries are durable.
     }
 
-    /** Makes what was found durable, and goes on behind it. */
+    /**
+     * Makes the recovered entries durable and enables writes. Otherwise the member could acknowledge entries that exist
+     * only in the page cache.
+     */
     private void begin() throws IOException {
         List<Segment> found = segments();
         if (found.isEmpty()) {
@@ -126,6 +132,7 @@ public final class SegmentedLog implements LogStore {
             throw new IllegalStateException(
                     "the log in " + directory + " is not corrupt, or is already being" + " repaired");
         }
+        // Write the marker first. Otherwise a crash during the repair would leave a shortened log that looks intact.
         new DamageNote(recovered.damage(), state.hardState()).write(disk, directory);
         files.deleteLeftovers(false);
         for (String name : superseded) {
@@ -135,7 +142,9 @@ public final class SegmentedLog implements LogStore {
         boolean hadSegments = !segments().isEmpty();
         begin();
         if (hadSegments) {
-            roll(0); // Behind a header with the hard state, which may have been found behind the damage.
+            // Persist the hard state in a new segment header. Its only other copies may be in the files that are
+            // deleted when the repair ends.
+            roll(0);
         }
     }
 
@@ -148,7 +157,7 @@ public final class SegmentedLog implements LogStore {
         return Objects.requireNonNull(current);
     }
 
-    /** The segment that is written now. */
+    /** Returns the segment that receives new writes. */
     Segment newest() {
         return current();
     }
@@ -171,7 +180,7 @@ public final class SegmentedLog implements LogStore {
         if (!objection.isEmpty()) {
             throw new IllegalArgumentException(objection);
         }
-        failed = true; // Unless this method comes to its end.
+        failed = true; // Stays set if the write throws, because appending after a partial write could corrupt the log.
         int length = Batch.encodedLength(write);
         if (!fits(length)) {
             roll(length);
@@ -203,8 +212,8 @@ public final class SegmentedLog implements LogStore {
     }
 
     /**
-     * How many zeros follow a batch, for the next one to write over. A file system first reads a block of which only a part is
-     * written, unless it has it in memory: so a block that is begun is written whole.
+     * Returns the number of zeros that pad a batch to a block boundary; the next batch overwrites them. Without
+     * padding, the file system would have to read an uncached block before writing part of it.
      */
     private int padding(int length) {
         long end = position + length;
@@ -218,7 +227,8 @@ public final class SegmentedLog implements LogStore {
         EntryId reset = write.reset();
         if (reset != null) {
             syncedIndex = Math.min(syncedIndex, reset.index());
-            beforeFirst.set(reset); // Lower than before if the state was lost; nothing is compacted then.
+            // The log start can move backward if the state machine's data was lost. No compaction runs in that case.
+            beforeFirst.set(reset);
         }
         if (write.truncateFrom() != 0) {
             syncedIndex = Math.min(syncedIndex, write.truncateFrom() - 1);
@@ -230,7 +240,10 @@ public final class SegmentedLog implements LogStore {
         beforeFirst.accumulateAndGet(id, (known, now) -> now.index() > known.index() ? now : known);
     }
 
-    /** A full segment is sealed, and the next one begins. */
+    /**
+     * Seals and syncs the active segment, then starts a new one. Without the sync, a crash could keep the new segment
+     * and lose the end of the old one, leaving a gap in the log.
+     */
     private void roll(int length) throws IOException {
         current().seal(lastBatch, state.last(), position);
         current().file.sync();
@@ -263,7 +276,9 @@ public final class SegmentedLog implements LogStore {
         if (failed) {
             throw new IOException("the log in " + directory + " failed before and cannot be synced");
         }
-        failed = true; // A failed sync is never tried again.
+        // Never retry a failed sync. The kernel may have dropped the dirty pages, so a retry could report success for
+        // data that is lost.
+        failed = true;
         current().file.sync();
         synced();
         failed = false;
@@ -292,7 +307,7 @@ public final class SegmentedLog implements LogStore {
                     if (segments().contains(segment)) {
                         throw e;
                     }
-                    return List.of(); // Compacted while it was read.
+                    return List.of(); // The segment was compacted during the read.
                 }
                 break;
             }
@@ -302,7 +317,7 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public void compact(long firstIndex) throws IOException {
-        synchronized (retiring) { // Nobody else takes this: compactions wait for each other, and nothing for them.
+        synchronized (retiring) { // Only compactions take this lock, so it never blocks reads or appends.
             List<Segment> all = segments();
             int gone = all.size() - 1;
             while (gone > 0 && !mayBeginWith(all, gone, firstIndex)) {
@@ -314,7 +329,8 @@ public final class SegmentedLog implements LogStore {
                 segments.updateAndGet(now -> List.copyOf(now.subList(dropped, now.size())));
                 retiring.addAll(all.subList(0, gone));
             }
-            // The oldest first, each durably, so that no crash and no error leaves a gap.
+            // Remove the oldest segment first and sync each removal. Otherwise a crash or an error could leave a gap in
+            // the log.
             for (Segment next = retiring.peek(); next != null; next = retiring.peek()) {
                 files.retire(next);
                 retiring.remove();
@@ -322,7 +338,10 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
-    /** Tells if no entry before this segment is wanted, and nothing later in the log goes back behind its start. */
+    /**
+     * Returns whether compaction may remove all segments before the given one. Their entries must be obsolete, and no
+     * remaining truncation record may refer to them, or recovery could not replay that record.
+     */
     private static boolean mayBeginWith(List<Segment> all, int position, long firstIndex) {
         long start = all.get(position).prev().index();
         return start < firstIndex && all.stream().skip(position).allMatch(each -> each.lowestCut() > start);
@@ -342,7 +361,10 @@ public final class SegmentedLog implements LogStore {
         return bytes;
     }
 
-    /** Says in the log itself that nothing follows, so that a torn write cannot be taken for the end of a whole log. */
+    /**
+     * Syncs the log and appends a close marker. Without the marker, recovery would mistake corruption of the last batch
+     * for a torn write, and drop the batch silently.
+     */
     @Override
     public void close() throws IOException {
         try {

@@ -20,12 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots as files: the stream's bytes in {@code <id>.data}, what they stand for in {@code <id>.meta}, which is
- * written last and renamed into place. Without its meta file a snapshot does not exist. What is being fetched is {@code
- * <id>.part} and stays until it is whole, or another one is fetched; what is being taken is {@code <id>.taking} and of no
- * use after a crash.
+ * Stores each snapshot as two files: its contents in {@code <id>.data} and its metadata in {@code <id>.meta}. The
+ * metadata file is renamed into place last, and a snapshot without one is ignored. Otherwise a crash could expose an
+ * incomplete snapshot.
  *
- * <p><b>Threads:</b> any; one writer per snapshot.
+ * <p>A download is written to {@code <id>.part}, which is kept until the download finishes or another one starts. A
+ * local snapshot is written to {@code <id>.taking}, which is discarded after a crash.
+ *
+ * <p><b>Threads:</b> thread-safe, with one writer per snapshot.
  */
 public final class SnapshotDirectory implements SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
@@ -36,10 +38,13 @@ public final class SnapshotDirectory implements SnapshotStore {
     private static final String TAKING = ".taking";
     static final int BUFFER_BYTES = 256 * 1024;
 
-    /** Room for a small snapshot; doubled until it is {@link #BUFFER_BYTES}. */
+    /** The initial size of the write buffer, which doubles as needed up to {@link #BUFFER_BYTES}. */
     private static final int FIRST_BUFFER_BYTES = 4 * 1024;
 
-    /** What is not synced yet would be in the log's way, all of it at once in the end. */
+    /**
+     * The number of bytes between syncs of a snapshot file. One large sync at the end would delay the syncs of the Raft
+     * log.
+     */
     private static final int SYNCED_EVERY_BYTES = 4 << 20;
 
     private final Disk disk;
@@ -51,10 +56,12 @@ public final class SnapshotDirectory implements SnapshotStore {
         this.directory = directory;
     }
 
-    /** Opens the snapshots in {@code directory}, which is created if need be, and reads all of them to check them. */
+    /** Opens the snapshots in {@code directory} and verifies their checksums. Creates the directory if necessary. */
     public static SnapshotDirectory open(Disk disk, String directory) throws IOException {
         disk.createDirectories(directory);
-        disk.syncDirectory(directory); // A rename whose sync failed in an earlier life can be seen, but may still go.
+        // An earlier process may have left a rename unsynced. Without this sync, the log could be compacted up to a
+        // snapshot that a power loss then removes.
+        disk.syncDirectory(directory);
         SnapshotDirectory snapshots = new SnapshotDirectory(disk, directory);
         snapshots.deleteIf(name -> name.endsWith(TAKING));
         snapshots.newest = snapshots.readMetas().stream()
@@ -87,7 +94,10 @@ public final class SnapshotDirectory implements SnapshotStore {
         }
     }
 
-    /** A snapshot that cannot be restored must not hide an older one that can. */
+    /**
+     * Returns whether the snapshot's data file is intact. Without this check, a corrupt snapshot would hide an older
+     * one that can be restored.
+     */
     private boolean hasItsData(SnapshotMeta meta) throws IOException {
         String path = path(meta.id(), DATA);
         if (!disk.exists(path)) {
@@ -120,7 +130,7 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     @Override
     public Incoming receive(SnapshotMeta meta) throws IOException {
-        // Nobody offers those any more.
+        // Delete partial downloads of other snapshots, which the leader no longer offers.
         deleteIf(name -> name.endsWith(PART) && !name.startsWith(name(meta.id())));
         DiskFile file = disk.open(path(meta.id(), PART), true);
         FetchedPrefix prefix = new FetchedPrefix(disk, directory, name(meta.id()) + NOTE, file);
@@ -182,7 +192,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         void run() throws IOException;
     }
 
-    /** A file that grows, and becomes a snapshot at the end. */
+    /** Writes a snapshot to a temporary file, and publishes the file when it is complete. */
     private final class Writing extends OutputStream {
         private final SnapshotMeta meta;
         private final DiskFile file;
@@ -269,12 +279,14 @@ public final class SnapshotDirectory implements SnapshotStore {
                         + " of " + meta.sizeBytes() + " bytes received)");
             }
             if (file.size() > written) {
-                file.truncate(written); // What an earlier fetch had left.
+                file.truncate(written); // Remove trailing bytes from an earlier download.
             }
             publishAs(meta, syncing);
         }
 
         private void publishAs(SnapshotMeta whole, Syncing syncing) throws IOException {
+            // The data, the metadata and both renames must be durable before the snapshot is visible. The log is then
+            // compacted, so losing the snapshot would lose committed entries (Raft paper, §7).
             syncing.run();
             disk.rename(path, path(whole.id(), DATA));
             published = true;
@@ -292,13 +304,13 @@ public final class SnapshotDirectory implements SnapshotStore {
             }
         }
 
-        /** Tells if it has its final name. */
+        /** Returns whether the data file was renamed to its final name. */
         boolean isPublished() {
             return published;
         }
 
         void deleteUnlessPublished() throws IOException {
-            disk.delete(path); // A published one has another name.
+            disk.delete(path); // Has no effect after publishing, which renames the file.
         }
 
         @Override
@@ -406,6 +418,6 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     @Override
     public void close() {
-        // Every file is closed by whoever opened it.
+        // There is nothing to close: each reader and writer closes its own file.
     }
 }

@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A snapshot's meta file: {@code magic u64 | id u64 | term u64 | index u64 | configuration index u64 | size u64 | crc32c
- * of the stream u32 | configuration | crc32c of all before u32}.
+ * Encodes and decodes a snapshot's metadata file. Layout: {@code magic u64 | id u64 | term u64 | index u64 |
+ * configuration index u64 | size u64 | crc32c of the data u32 | configuration | crc32c of all preceding bytes u32}.
  */
 final class SnapshotMetaFormat {
-    private static final long MAGIC = 0x464C_534E_4150_3031L; // FLSNAP01
+    private static final long MAGIC = 0x464C_534E_4150_3031L; // "FLSNAP01" in ASCII
     private static final int FIXED_BYTES = 52;
 
     private SnapshotMetaFormat() {}
@@ -31,9 +31,9 @@ final class SnapshotMetaFormat {
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes a snapshot metadata file.
      *
-     * @throws IllegalArgumentException if it is damaged
+     * @throws IllegalArgumentException if the file is corrupt
      */
     static SnapshotMeta decode(ByteBuffer bytes) {
         int length = bytes.limit();

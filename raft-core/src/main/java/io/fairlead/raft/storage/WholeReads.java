@@ -4,11 +4,11 @@ import io.fairlead.raft.spi.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads that do not stop half-way: a disk may return fewer bytes than asked for. */
+/** Repeats short reads, because a disk may return fewer bytes than requested. */
 final class WholeReads {
     private WholeReads() {}
 
-    /** Fills {@code target} as far as the file goes, and flips it. */
+    /** Reads until {@code target} is full or the file ends, then flips the buffer. */
     static ByteBuffer read(DiskFile file, ByteBuffer target, long position) throws IOException {
         long at = position;
         while (target.hasRemaining()) {

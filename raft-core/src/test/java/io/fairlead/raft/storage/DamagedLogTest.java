@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a log says of what it has lost, so that its member knows what it may have acknowledged and whom it may have elected. */
+/** Tests that a corrupt log reports which acknowledged entries and votes it may have lost. */
 class DamagedLogTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
     private static final String FIRST = "log/0000000000000001.log";
@@ -47,7 +47,7 @@ class DamagedLogTest {
         return requireNonNull(reopen().damage());
     }
 
-    /** Writes and syncs, and answers where that begins in its segment. */
+    /** Appends and syncs a write, and returns its offset in the segment. */
     private static int write(SegmentedLog log, Write write) throws IOException {
         int offset = (int) log.newest().used();
         log.append(write);
@@ -86,7 +86,9 @@ class DamagedLogTest {
         Damage damage = damage();
         assertThat(damage.hardStateInDoubt()).isFalse();
         assertThat(damage.openEnded()).isTrue();
-        assertThat(damage.lastIndex()).as("nothing says how many there were").isEqualTo(1);
+        assertThat(damage.lastIndex())
+                .as("the number of lost entries is unknown")
+                .isEqualTo(1);
         assertThat(damage.what()).endsWith("entries from index 2 may have been acknowledged and cannot be read");
         assertThat(reopen().acknowledgedIndex()).isEqualTo(1);
     }
@@ -296,7 +298,7 @@ class DamagedLogTest {
         write(repaired, state(5, 3, 0));
         append(repaired, first, first + 1);
         assertThat(reopen().hardState())
-                .as("newer than when the damage was found")
+                .as("hard state written during the repair")
                 .isEqualTo(new HardState(5, 3, 0));
         assertThat(damage().firstIndex()).isEqualTo(first);
 
@@ -334,7 +336,7 @@ class DamagedLogTest {
         assertThat(damage().firstIndex()).isEqualTo(1);
     }
 
-    /** All checksums are right in a file that was put back from a copy of another time. */
+    /** A segment that was restored from a different backup has valid checksums. */
     @Test
     void a_file_that_goes_on_from_other_entries_is_damage() throws IOException {
         SegmentedLog other = open();
@@ -371,7 +373,7 @@ class DamagedLogTest {
         append(log, 7, 7);
         disk.flipBit(FIRST, vote + Batch.HEADER_BYTES);
         assertThat(damage().offset()).isEqualTo(vote);
-        assertThat(reopen().hardState()).as("the next file repeats it").isEqualTo(new HardState(2, 3, 0));
+        assertThat(reopen().hardState()).as("copy in the next segment header").isEqualTo(new HardState(2, 3, 0));
     }
 
     @Test
@@ -399,7 +401,7 @@ class DamagedLogTest {
     void what_was_lost_is_on_disk_before_any_file_is_put_aside() throws IOException {
         append(open(), 1, 20);
         disk.flipBit(SECOND, 20);
-        disk.put("log/damage.new", new byte[1000]); // of an attempt before
+        disk.put("log/damage.new", new byte[1000]); // Left over from an earlier attempt.
         SegmentedLog log = open();
         disk.operations();
         log.beginRepair();
@@ -437,7 +439,7 @@ class DamagedLogTest {
         disk.flipBit(SECOND, lost + Batch.HEADER_BYTES);
 
         assertThat(damage().firstIndex()).isEqualTo(4);
-        assertThat(damage().lastIndex()).as("though the file began behind 6").isEqualTo(5);
+        assertThat(damage().lastIndex()).as("last index after the truncation").isEqualTo(5);
     }
 
     @Test

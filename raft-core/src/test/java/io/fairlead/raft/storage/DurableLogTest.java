@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What the log's files must be for what was acknowledged to outlive a loss of power. */
+/** Tests that acknowledged log writes survive a power loss. */
 class DurableLogTest {
     private static final LogSettings SMALL = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
     private static final LogSettings LARGE = new LogSettings(8 << 20, 1 << 20, 1, 1, 2, 7);
@@ -30,14 +30,14 @@ class DurableLogTest {
         return SegmentedLog.open(disk, "log", SMALL);
     }
 
-    /** What a log has told its member to be safe. */
+    /** The state that the log has reported as durable. */
     private static final class Acknowledged {
         private EntryId last = EntryId.ZERO;
         private HardState hardState = HardState.INITIAL;
         private EntryId attempted = EntryId.ZERO;
     }
 
-    /** Two lives with full segments, a truncation, a compaction whose files are used again, and a vote. */
+    /** Opens the log twice, and each time fills segments, votes, truncates, compacts and recycles files. */
     private void live(Acknowledged acknowledged) throws IOException {
         for (int life = 1; life <= 2; life++) {
             long term = 2L * life;
@@ -129,7 +129,7 @@ class DurableLogTest {
         assertThat(log.read(11, 12, 1 << 20)).hasSize(1);
         assertThat(log.firstIndex()).isEqualTo(11);
         log.append(new Write(new EntryId(6, 4), 0, List.of(entry(6, 5, 10)), null));
-        assertThat(log.read(5, 6, 1 << 20)).as("behind an older snapshot").isEmpty();
+        assertThat(log.read(5, 6, 1 << 20)).as("after an older snapshot").isEmpty();
         assertThat(log.firstIndex()).isEqualTo(5);
     }
 
@@ -187,9 +187,7 @@ class DurableLogTest {
             assertThatIOException().isThrownBy(log::sync).withMessageContaining("cannot be synced");
             disk.operations();
             log.close();
-            assertThat(disk.operations())
-                    .as("not even a word that it was closed")
-                    .isEmpty();
+            assertThat(disk.operations()).as("no close marker is written").isEmpty();
             assertThat(disk.open()).isEmpty();
             disk.losePower();
         }
@@ -302,7 +300,7 @@ class DurableLogTest {
             log.compact(last);
 
             assertThat(disk.list("log"))
-                    .as("the newest, and a file for the next")
+                    .as("the newest segment and the spare file")
                     .hasSize(2);
             disk.losePower();
             assertThat(open().recovered().damage()).isNull();
@@ -316,7 +314,7 @@ class DurableLogTest {
             SegmentedLog log = open();
             assertThat(log.recovered().beforeFirst()).isEqualTo(EntryId.ZERO);
             assertThat(log.read(1, 3, 1 << 20)).hasSize(2);
-            assertThat(log.read(1, 3, 0)).as("one, however large it is").hasSize(1);
+            assertThat(log.read(1, 3, 0)).as("at least one entry is returned").hasSize(1);
             log.close();
         }
     }
@@ -347,14 +345,14 @@ class DurableLogTest {
         disk.operations();
         log.prepareNextSegment();
         assertThat(disk.operations().stream().filter("sync log/spare"::equals))
-                .as("so that nobody's sync waits for all of it")
+                .as("preallocation syncs in steps")
                 .hasSize(2);
         log.append(entries(entry(1, 3, 200 << 10)));
         assertThat(disk.bytes("log/0000000000000003.log")).hasSize(8 << 20);
         log.close();
     }
 
-    /** Figure 8 (d): S5's entry of term 3 replaces S1's of the terms 2 and 4. */
+    /** Figure 8(d) of the Raft paper: S5's entry from term 3 replaces S1's entries from terms 2 and 4. */
     @Test
     void entries_may_be_replaced_by_those_of_an_earlier_term() throws IOException {
         SegmentedLog log = open();
@@ -444,7 +442,7 @@ class DurableLogTest {
         log.append(new Write(new EntryId(1, 4), 0, List.of(entry(1, 5, 10)), null));
         log.sync();
         log.compact(5);
-        assertThat(log.firstIndex()).as("behind an older snapshot").isEqualTo(5);
+        assertThat(log.firstIndex()).as("after an older snapshot").isEqualTo(5);
     }
 
     @Test
@@ -458,7 +456,7 @@ class DurableLogTest {
         assertThat(open().recovered().last().index()).isEqualTo(6);
     }
 
-    /** A disk that is full refuses the file, and not the end of one that holds acknowledged entries. */
+    /** A full disk must fail the creation of a segment, not the sealing of one that holds acknowledged entries. */
     @Test
     void the_file_of_a_large_write_has_room_for_its_footer_from_the_start() throws IOException {
         String file = "log/0000000000000002.log";
@@ -496,7 +494,7 @@ class DurableLogTest {
     void a_spare_file_is_not_made_of_what_a_failed_compaction_left() throws IOException {
         SegmentedLog log = open();
         log.append(entries(entry(1, 1, 10_000)));
-        log.compact(1); // The first file, which is empty, becomes the spare one and is used next.
+        log.compact(1); // The empty first segment is recycled as the next segment.
         append(log, 2, 8);
         disk.failOnce("open log/spare");
         assertThatIOException().isThrownBy(() -> log.compact(2));
@@ -510,7 +508,7 @@ class DurableLogTest {
     void a_block_that_is_begun_is_written_whole_so_that_nobody_has_to_read_it_first() throws IOException {
         try (SegmentedLog log = SegmentedLog.open(disk, "log", LARGE)) {
             Random random = new Random(1);
-            long written = 4096; // with the header
+            long written = 4096; // Writing the segment header has already touched the first block.
             for (int index = 1; index <= 40; index++) {
                 long position = log.newest().used();
                 log.append(Writes.entries(entry(1, index, random.nextInt(5000))));

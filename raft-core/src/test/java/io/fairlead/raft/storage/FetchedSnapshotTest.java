@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot that arrives piece by piece: what of it can be relied on after an interruption, and when it counts. */
+/** Tests resuming and publishing a snapshot that is downloaded in chunks. */
 class FetchedSnapshotTest {
     private static final String PART = "snapshots/0000000000000001.part";
     private static final String NOTE = "snapshots/0000000000000001.note.part";
@@ -119,7 +119,7 @@ class FetchedSnapshotTest {
     void bytes_that_are_not_what_was_fetched_are_fetched_again() throws IOException {
         fetchUntilClosed(3 * PIECE);
         disk.flipBit(PART, 2 * PIECE);
-        assertThat(left()).as("a bit").isZero();
+        assertThat(left()).as("a flipped bit").isZero();
 
         fetchUntilClosed(3 * PIECE);
         disk.put(PART, new byte[100]);
@@ -127,11 +127,11 @@ class FetchedSnapshotTest {
 
         fetchUntilClosed(3 * PIECE);
         disk.flipBit(NOTE, 12);
-        assertThat(left()).as("a damaged note").isZero();
+        assertThat(left()).as("a corrupt checkpoint").isZero();
 
         new ReplacedFile(disk, "snapshots", NOTE.substring("snapshots/".length()), 0x464C4650)
                 .write(ByteBuffer.allocate(3));
-        assertThat(left()).as("a note of another kind").isZero();
+        assertThat(left()).as("a checkpoint of the wrong size").isZero();
         assertThat(disk.open()).isEmpty();
     }
 

@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A disk in memory that keeps no more than it must: when the power fails, bytes that were not synced are gone, and so are
- * names whose directory was not synced. It also knows which files were left open.
+ * An in-memory disk that simulates power loss by discarding unsynced data and unsynced directory changes. It also
+ * tracks open files.
  *
- * <p><b>Threads:</b> one.
+ * <p><b>Threads:</b> not thread-safe.
  */
 final class ForgetfulDisk implements Disk {
-    /** Is told of each operation before it is done, such as {@code "sync log/spare"}, and may fail it. */
+    /** A hook that runs before each disk operation, such as {@code "sync log/spare"}, and can make it fail. */
     interface Fault {
         void before(String operation) throws IOException;
     }
@@ -40,12 +40,12 @@ final class ForgetfulDisk implements Disk {
         private byte[] durable = new byte[0];
     }
 
-    /** The buffer that the newest write came from. */
+    /** Returns the source buffer of the most recent write. */
     ByteBuffer lastSource() {
         return lastSource;
     }
 
-    /** Everything that was not made durable is gone; whoever had a file open is gone too. */
+    /** Discards all unsynced changes and forgets all open files, as a power loss would. */
     void losePower() {
         names.clear();
         names.putAll(durableNames);
@@ -54,12 +54,12 @@ final class ForgetfulDisk implements Disk {
         fault = operation -> {};
     }
 
-    /** Does something before each operation from now on. */
+    /** Sets the hook that runs before each disk operation. */
     void before(Fault what) {
         fault = what;
     }
 
-    /** From now on, the first operation that begins like this fails. */
+    /** Fails the next operation whose description starts with the given prefix. */
     void failOnce(String beginning) {
         fault = operation -> {
             if (operation.startsWith(beginning)) {
@@ -69,7 +69,7 @@ final class ForgetfulDisk implements Disk {
         };
     }
 
-    /** So many operations succeed from now on, and none after them. */
+    /** Lets the next {@code count} operations succeed and fails all later ones. Reads are exempt. */
     void failAfter(int count) {
         int[] left = {count};
         fault = operation -> {
@@ -79,34 +79,34 @@ final class ForgetfulDisk implements Disk {
         };
     }
 
-    /** Reads return so many bytes at a time, as a disk may. */
+    /** Limits the number of bytes that each read returns, to simulate short reads. */
     void readsAtMost(int bytes) {
         readsAtMost = bytes;
     }
 
-    /** The next read returns no byte, though the file goes on. */
+    /** Makes the next read return zero bytes although the file has more data. */
     void readsNothingOnce() {
         readsNothing = true;
     }
 
-    /** What was changed and synced since the last call, in order. */
+    /** Returns the modifying and sync operations since the previous call, in order. */
     List<String> operations() {
         List<String> since = List.copyOf(operations);
         operations.clear();
         return since;
     }
 
-    /** The files that somebody has open. */
+    /** Returns the paths of all open files. */
     List<String> open() {
         return open.stream().sorted().toList();
     }
 
-    /** What a file contains. */
+    /** Returns a copy of a file's contents. */
     byte[] bytes(String path) throws IOException {
         return find(path).bytes.clone();
     }
 
-    /** Gives a file these bytes, durably, whoever has it open. */
+    /** Durably replaces a file's contents, even if the file is open. */
     void put(String path, byte[] bytes) {
         Content content = names.computeIfAbsent(path, name -> new Content());
         content.bytes = bytes.clone();
@@ -114,13 +114,13 @@ final class ForgetfulDisk implements Disk {
         durableNames.put(path, content);
     }
 
-    /** Takes all files away, durably. */
+    /** Durably deletes all files. */
     void wipe() {
         names.clear();
         durableNames.clear();
     }
 
-    /** Turns one bit of a file. */
+    /** Flips the lowest bit of the byte at {@code offset}. */
     void flipBit(String path, int offset) throws IOException {
         byte[] bytes = bytes(path);
         bytes[offset] ^= 1;

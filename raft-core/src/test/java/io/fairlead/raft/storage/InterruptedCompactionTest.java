@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A log that begins with a later file, or should have done so when the power failed. */
+/** Tests recovery after a compaction, including one that a power loss interrupted. */
 class InterruptedCompactionTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
 
@@ -27,7 +27,10 @@ class InterruptedCompactionTest {
         return SegmentedLog.open(disk, "log", SETTINGS);
     }
 
-    /** Entries 1 to 13, of which some are replaced in the third file, and more up to 30. Six fill a file. */
+    /**
+     * Writes entries 1 to 13, truncates from {@code from} in the third segment, and appends up to entry 30. Six entries
+     * fill a segment.
+     */
     private SegmentedLog withTruncation(int from) throws IOException {
         SegmentedLog log = open();
         append(log, 1, 13);

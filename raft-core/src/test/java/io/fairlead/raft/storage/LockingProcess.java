@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 
-/** A process that wants to lock a data directory, says whether it could, and keeps the lock until its input ends. */
+/**
+ * A process that tries to lock a data directory, prints the result, and holds the lock until its standard input is
+ * closed.
+ */
 final class LockingProcess {
     private LockingProcess() {}
 
-    /** Begins one; what it says is its output. */
+    /** Starts the process, which prints "locked" or "refused" to its standard output. */
     static Process start(Path directory) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

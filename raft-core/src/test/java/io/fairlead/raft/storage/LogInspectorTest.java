@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What an operator is told of a log, be it closed, damaged, or being written. */
+/** Tests the inspection of logs that are closed, corrupt or being written. */
 class LogInspectorTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
     private static final String FIRST = "log/0000000000000001.log";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Logs of which a file is missing or is another one, and what is remembered of damage from one life to the next. */
+/** Tests logs with missing or swapped segment files, and corruption reports that persist across restarts. */
 class LostFilesTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
     private static final String FIRST = "log/0000000000000001.log";
@@ -44,7 +44,9 @@ class LostFilesTest {
         log.sync();
         disk.delete(SECOND);
         assertThat(damage().what()).contains("it cannot be read from there on");
-        assertThat(damage().hardStateInDoubt()).as("a later file tells").isFalse();
+        assertThat(damage().hardStateInDoubt())
+                .as("a later segment has the hard state")
+                .isFalse();
         assertThat(open().recovered().hardState()).isEqualTo(new HardState(200, 1, 0));
     }
 
@@ -79,10 +81,10 @@ class LostFilesTest {
                 .withMessageContaining("has format 1, this version reads format 2: start the version that wrote it");
         bytes[11] = 3;
         disk.put(FIRST, bytes);
-        assertThat(damage().what()).as("a damaged number").contains("its header cannot be read");
+        assertThat(damage().what()).as("a corrupt version number").contains("its header cannot be read");
     }
 
-    /** What an earlier life noted beside what this one finds. */
+    /** The corruption marker of an earlier process run is merged with newly found corruption. */
     @ParameterizedTest
     @CsvSource({"true, false", "false, true", "false, false"})
     void doubts_of_an_earlier_life_are_not_forgotten_when_more_damage_is_found(boolean openEnded, boolean inDoubt)
@@ -106,14 +108,17 @@ class LostFilesTest {
         assertThat(damage().hardStateInDoubt()).isTrue();
     }
 
-    /** Terms, votes and commit indexes: what the log says, what the note of damage says, and who is right. */
+    /**
+     * Each row has the term, vote and commit index in the log, the same in the corruption marker, and the expected
+     * winner.
+     */
     @ParameterizedTest
     @CsvSource({
         "3, 1, 0,  2, 2, 5,  log",
-        "3, 1, 5,  4, 0, 0,  note",
-        "3, 0, 5,  3, 2, 0,  note",
+        "3, 1, 5,  4, 0, 0, marker",
+        "3, 0, 5,  3, 2, 0, marker",
         "3, 2, 0,  3, 0, 5,  log",
-        "3, 2, 4,  3, 2, 5,  note",
+        "3, 2, 4,  3, 2, 5, marker",
         "3, 2, 5,  3, 2, 4,  log",
     })
     void of_two_votes_the_later_one_counts(

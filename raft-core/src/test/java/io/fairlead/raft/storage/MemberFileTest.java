@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Files that are replaced as a whole, and the one that says whose directory this is. */
+/** Tests atomically replaced files, and the member file that identifies the owner of a data directory. */
 class MemberFileTest {
     private static final int MAGIC = 0x464C4D42;
 
@@ -170,7 +170,7 @@ class MemberFileTest {
         assertThatDamaged("its checksum does not match");
     }
 
-    /** Its directory may not be there either, and could not be synced. */
+    /** The parent directory may not exist either, so syncing it would fail. */
     @Test
     void deleting_what_was_never_written_does_nothing() throws IOException {
         file.delete();

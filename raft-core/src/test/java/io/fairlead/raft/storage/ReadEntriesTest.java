@@ -17,7 +17,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a leader gets that reads old entries for a follower: those it asked for, or a word of what is damaged. */
+/**
+ * Tests reading old entries from disk, as a leader does for a lagging follower: a read returns the requested entries or
+ * reports corruption.
+ */
 class ReadEntriesTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
     private static final String FIRST = "log/0000000000000001.log";
@@ -29,7 +32,7 @@ class ReadEntriesTest {
         return SegmentedLog.open(disk, "log", SETTINGS);
     }
 
-    /** Where an entry stands that {@link Writes#append} has written. */
+    /** Returns the file offset of an entry that {@link Writes#append} wrote. */
     private static int offset(int index) {
         return SegmentHeader.BYTES + index * Batch.HEADER_BYTES + (index - 1) * EACH;
     }
@@ -97,7 +100,7 @@ class ReadEntriesTest {
         }
     }
 
-    /** A disk may write to another place than it was told to. */
+    /** Simulates a misdirected disk write. */
     @Test
     void a_whole_entry_in_the_place_of_another_is_not_handed_out() throws IOException {
         SegmentedLog log = open();

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The terms and configurations that a member learns from its log when it starts. */
+/** Tests the terms and configurations that a member recovers from its log at startup. */
 class RecoveredLogTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
 

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The end of a full segment is read as it was written, or not at all. */
+/** Tests that a segment footer round-trips, and that a corrupt one is rejected. */
 class SegmentFooterTest {
     private static final int SALT = 1234;
     private static final int START = SegmentHeader.BYTES;
@@ -20,7 +20,7 @@ class SegmentFooterTest {
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
 
-    /** The smallest file that has a footer: no entry, and no room to spare. */
+    /** Returns the smallest file that has a footer: it has no entries and no unused space. */
     private static byte[] smallest() {
         SegmentFooter footer = new SegmentFooter(5, new EntryId(6, 7), START, SegmentIndex.EMPTY);
         byte[] bytes = new byte[SIZE];
@@ -49,7 +49,7 @@ class SegmentFooterTest {
         }
         ByteBuffer negative = ByteBuffer.wrap(smallest());
         negative.putInt(SIZE - 8, -5);
-        assertThat(read(negative.array())).as("fewer than no marks").isNull();
+        assertThat(read(negative.array())).as("negative mark count").isNull();
         for (int length = 0; length < SIZE; length++) {
             assertThat(read(Arrays.copyOf(smallest(), length)))
                     .as("%d bytes", length)

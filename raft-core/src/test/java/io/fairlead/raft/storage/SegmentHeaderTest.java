@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** The head of a segment says whose it is, and the newest term and vote: it is read as it was written, or not at all. */
+/** Tests that a segment header round-trips, and that a corrupt one is rejected. */
 class SegmentHeaderTest {
     private static final int VERSION = 8;
     private static final int CHECKSUM = 12;
@@ -37,7 +37,7 @@ class SegmentHeaderTest {
         }
     }
 
-    /** Taken for damage it would be repaired, and with it a log that another version can read. */
+    /** Treating a newer format as corruption would start a repair that discards a valid log. */
     @Test
     void of_a_later_version_it_is_refused_and_not_taken_for_damaged() {
         ByteBuffer later = sealed(header.encode().putInt(VERSION, 3));
@@ -51,7 +51,7 @@ class SegmentHeaderTest {
         assertThat(SegmentHeader.decode(sealed(header.encode().putLong(0, 42)))).isNull();
     }
 
-    /** The same with the checksum that belongs to it. */
+    /** Recomputes the checksum of a modified header. */
     private static ByteBuffer sealed(ByteBuffer bytes) {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.slice(0, CHECKSUM));

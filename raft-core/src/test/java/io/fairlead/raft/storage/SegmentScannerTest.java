@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** What stands behind a place that cannot be read is found wherever it is, and nothing else. */
+/** Tests that the scanner finds every valid batch after a corrupt region, and no invalid one. */
 class SegmentScannerTest {
     private static final int SALT = 1234;
     private static final int WINDOW = 1 << 20;
@@ -80,7 +80,7 @@ class SegmentScannerTest {
         put(bytes, 500);
         byte[] elsewhere = new byte[1000];
         put(elsewhere, 200);
-        System.arraycopy(elsewhere, 200, bytes, 300, LENGTH); // Written for another place.
+        System.arraycopy(elsewhere, 200, bytes, 300, LENGTH); // This batch was encoded for another offset.
         SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 0);
         assertThat(scanner.seekHeader()).isTrue();
         assertThat(scanner.position()).isEqualTo(500);
@@ -95,7 +95,7 @@ class SegmentScannerTest {
             SegmentScanner scanner = new SegmentScanner(file(bytes), SALT, 3);
             assertThat(scanner.hasContentFrom(0)).as("at %d", at).isTrue();
             assertThat(scanner.hasContentFrom(at)).as("at %d", at).isTrue();
-            assertThat(scanner.hasContentFrom(at + 1)).as("behind %d", at).isFalse();
+            assertThat(scanner.hasContentFrom(at + 1)).as("after %d", at).isFalse();
             assertThat(scanner.position()).as("stays").isEqualTo(3);
         }
     }
@@ -130,7 +130,7 @@ class SegmentScannerTest {
     void right_checksums_do_not_make_a_batch_of_what_is_none() throws IOException {
         assertThat(sealed(batch -> {}).next()).as("unchanged").isNotNull();
         assertThat(sealed(batch -> batch.putInt(0, 42)).header())
-                .as("of another kind")
+                .as("wrong magic number")
                 .isNull();
         assertThat(sealed(batch -> batch.putInt(BODY_BYTES, -Batch.HEADER_BYTES))
                         .header())
@@ -138,7 +138,7 @@ class SegmentScannerTest {
                 .isNull();
         assertThat(sealed(batch -> batch.putInt(BODY_BYTES, 0).putInt(FLAGS, HAS_HARD_STATE))
                         .next())
-                .as("without room for the vote that it announces")
+                .as("body too short for its hard state")
                 .isNull();
         assertThat(sealed(batch -> batch.putInt(BODY_BYTES, LENGTH - Batch.HEADER_BYTES - 1))
                         .next())
@@ -152,7 +152,7 @@ class SegmentScannerTest {
         return encoded.array();
     }
 
-    /** A file with a batch that was changed, and then given the checksums that belong to it. */
+    /** Returns a scanner for a batch that was modified and then given valid checksums. */
     private SegmentScanner sealed(Consumer<ByteBuffer> change) throws IOException {
         ByteBuffer batch = ByteBuffer.wrap(Arrays.copyOf(encode(WRITE), 1000));
         change.accept(batch);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The write-ahead log on the real file system. */
+/** Tests the write-ahead log on the real file system. */
 class SegmentedLogTest {
     private static final LogSettings SETTINGS = new LogSettings(4096, 1 << 20, 1, 1, 2, 7);
 
@@ -254,7 +254,9 @@ class SegmentedLogTest {
             assertThat(log.needsNextSegment()).as("in the second").isTrue();
             log.compact(2);
             assertThat(log.firstIndex()).isEqualTo(2);
-            assertThat(log.needsNextSegment()).as("the first is there again").isFalse();
+            assertThat(log.needsNextSegment())
+                    .as("the first segment was recycled")
+                    .isFalse();
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots that are taken here: when they count, what is left of them, and how they are read. */
+/** Tests publishing, reading and deleting local snapshots. */
 class SnapshotDirectoryTest {
     private static final String DATA = "snapshots/0000000000000001.data";
     private static final String META = "snapshots/0000000000000001.meta";
@@ -191,13 +191,11 @@ class SnapshotDirectoryTest {
         for (int at = 0; at < meta.length; at++) {
             disk.put(META, meta);
             disk.flipBit(META, at);
-            assertThat(open().latest()).as("byte %d of its description", at).contains(older);
+            assertThat(open().latest()).as("byte %d of the metadata", at).contains(older);
         }
         for (int length = 0; length < meta.length; length++) {
             disk.put(META, Arrays.copyOf(meta, length));
-            assertThat(open().latest())
-                    .as("%d bytes of its description", length)
-                    .contains(older);
+            assertThat(open().latest()).as("%d bytes of the metadata", length).contains(older);
         }
         disk.put(META, meta);
         assertThat(open().latest()).contains(newer);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** What a snapshot contains is read as it was written, or the snapshot is none. */
+/** Tests that snapshot metadata round-trips, and that corrupt metadata is rejected. */
 class SnapshotMetaFormatTest {
     private final SnapshotMeta meta = new SnapshotMeta(
             1, new EntryId(2, 3), Configuration.ofVoters(List.of(Member.of(4, "a"), Member.of(5, "b"))), 6, 7, 8);

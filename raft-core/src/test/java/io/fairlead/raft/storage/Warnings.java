@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 
-/** What an operator finds in the member's log. */
+/** Captures the log output of an action. */
 final class Warnings {
     private Warnings() {}
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A disk may return less than it was asked for, at any time. */
+/** Tests the handling of short reads, which a disk may return at any time. */
 class WholeReadsTest {
     @Test
     void what_was_asked_for_is_read_up_to_where_the_file_ends() throws IOException {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What tests write into a log. */
+/** Creates log entries and writes for tests. */
 final class Writes {
     private Writes() {}
 
@@ -25,7 +25,7 @@ final class Writes {
         return new Write(null, 0, List.of(), new HardState(term, votedFor, commitIndex));
     }
 
-    /** Appends entries of term 1 and half a kilobyte, of which six fill a segment of four, and syncs each. */
+    /** Appends and syncs 500-byte entries of term 1, one at a time. Six of them fill a 4 KiB segment. */
     static void append(SegmentedLog log, long from, long to) throws IOException {
         for (long index = from; index <= to; index++) {
             log.append(entries(entry(1, index, 500)));

@@ -25,15 +25,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The accepting side: listens, judges who wants to connect, and keeps one connection per peer and lane. */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails also closes the channel, and that is heard.
+/** Listens for inbound connections, validates their handshakes, and keeps one connection per peer and lane. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 final class Acceptor {
-    /** Hears who is connected to this member. Called on event loops. */
+    /** Is notified on an event loop when a peer connects or disconnects. */
     interface Listener {
-        /** A member has connected; {@code address} is where it says that it can be dialled, or empty. */
+        /** Called when a member has connected. {@code address} is its advertised address, or empty if it has none. */
         void onConnected(long memberId, String address);
 
-        /** The last connection of a member is closed. */
+        /** Called when the last inbound connection of a member has closed. */
         void onDisconnected(long memberId);
     }
 
@@ -41,7 +41,10 @@ final class Acceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
     private static final int MAX_READ_BYTES = 256 << 10;
-    /** Anybody can connect, so connections that are not a member's must not use up the file descriptors of the log. */
+    /**
+     * The limit on connections that have not completed the handshake. Without it, any client could use up the file
+     * descriptors that the Raft log needs.
+     */
     static final int MAX_UNIDENTIFIED = 128;
 
     private final Shared shared;
@@ -116,7 +119,7 @@ final class Acceptor {
                         : ": stop the process that uses the port, or choose another address");
     }
 
-    /** Says whether the sender of {@code hello} may connect. */
+    /** Validates a peer's handshake, and returns the response that accepts or rejects the connection. */
     HelloReply judge(Hello hello) {
         NettyTransportConfig config = shared.config();
         if (hello.minVersion() > Wire.MAX_VERSION || hello.maxVersion() < Wire.MIN_VERSION) {
@@ -188,7 +191,10 @@ final class Acceptor {
         }
     }
 
-    /** Closes the oldest such connection if there are too many, so that a member can always connect. */
+    /**
+     * Tracks a new connection. If too many have not completed the handshake, closes the oldest, so that a member can
+     * always connect.
+     */
     private void limitUnidentified(Channel channel) {
         Channel oldest = null;
         synchronized (unidentified) {
@@ -210,7 +216,7 @@ final class Acceptor {
         }
     }
 
-    /** A peer is connected; an older connection for the same purpose is a leftover that it has given up. */
+    /** Registers an accepted connection, and closes the peer's previous connection for the same lane. */
     void onAdmitted(Hello hello, Channel channel) {
         removeUnidentified(channel);
         shared.counters().accepted.increment();
@@ -229,7 +235,7 @@ final class Acceptor {
         }
     }
 
-    /** How many connections peers have here. */
+    /** Returns the number of open inbound peer connections. */
     int openConnections() {
         return connections.size();
     }

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A {@code host:port} as members write it, with an IPv6 host in brackets, or the {@code unix://PATH} of a Unix socket.
+ * A peer address: {@code host:port}, with an IPv6 host in brackets, or {@code unix://PATH} for a Unix socket.
  *
  * @param host the host, or the path of a Unix socket
  */
@@ -24,9 +24,9 @@ record Address(String host, int port) {
     }
 
     /**
-     * Reads what {@link #toString()} writes.
+     * Parses an address in the format of {@link #toString()}.
      *
-     * @throws IllegalArgumentException if {@code text} is no address; the message says why
+     * @throws IllegalArgumentException if {@code text} is not a valid address
      */
     static Address parse(String text) {
         if (text.startsWith(UNIX_PREFIX) && text.length() > UNIX_PREFIX.length()) {
@@ -65,7 +65,10 @@ record Address(String host, int port) {
         return port == NO_PORT;
     }
 
-    /** The name that a certificate must have: for a socket file named {@code host:port} the host, for others localhost. */
+    /**
+     * Returns the host name that the peer's certificate must match. For a Unix socket, this is localhost unless the
+     * file is named {@code host:port}.
+     */
     String serverName() {
         if (!isUnixSocket()) {
             return host;

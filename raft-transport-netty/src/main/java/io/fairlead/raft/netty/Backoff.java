@@ -2,7 +2,7 @@ package io.fairlead.raft.netty;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** How long to wait before the next attempt: doubles from one failure to the next, with jitter. */
+/** Computes reconnect delays with exponential backoff and jitter. */
 final class Backoff {
     private final long minNanos;
     private final long maxNanos;
@@ -14,19 +14,21 @@ final class Backoff {
         this.nextNanos = minNanos;
     }
 
-    /** Says how long to wait now, between half and all of the current step, and goes one step up. */
+    /**
+     * Returns a random delay between 50% and 100% of the current backoff, and doubles the backoff up to its maximum.
+     */
     long next() {
         long step = nextNanos;
         nextNanos = Math.min(maxNanos, step * 2);
         return step / 2 + ThreadLocalRandom.current().nextLong(step - step / 2 + 1);
     }
 
-    /** The next attempt will not do better than the last one until something changes: waits as long as it may. */
+    /** Raises the backoff to its maximum, for failures that a quick retry will not fix. */
     void jumpToMax() {
         nextNanos = maxNanos;
     }
 
-    /** An attempt succeeded. */
+    /** Resets the backoff to its minimum after a successful attempt. */
     void reset() {
         nextNanos = minNanos;
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What happened since the transport was made. Any thread counts; {@link #snapshot} reads. */
+/** The cumulative counters of a transport. Any thread may update them; {@link #snapshot} reads them. */
 final class Counters {
     final LongAdder framesSent = new LongAdder();
     final LongAdder bytesSent = new LongAdder();

@@ -30,10 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One outgoing connection of a {@link Link}: introduces this member, waits for the answer, and from then on only tells
- * the link what becomes of the connection. The peer never sends anything else here.
+ * Establishes one outbound connection for a {@link Link}. It sends the handshake, waits for the response, and then
+ * reports changes of the connection's state to the link. The peer sends nothing else on this connection.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails also closes the channel, and that is heard.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 final class Dialler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Dialler.class);
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
@@ -55,9 +55,9 @@ final class Dialler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Makes the connection; the link hears how it goes.
+     * Starts connecting, and reports the result to the link.
      *
-     * @param attempt picks one of several addresses
+     * @param attempt the attempt number, which selects one of the peer's addresses
      */
     void dial(int attempt) {
         Peer.Target target = link.peer().target(attempt);
@@ -80,12 +80,12 @@ final class Dialler extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Tells if the peer's machine has answered. */
+    /** Returns whether the socket is connected. The handshake may still be in progress. */
     boolean isConnected() {
         return channel != null && channel.isActive();
     }
 
-    /** The link has no use for this connection any more. */
+    /** Cancels the connection attempt, or closes the connection if it is established. */
     void abandon() {
         abandoned = true;
         if (channel != null) {
@@ -201,7 +201,10 @@ final class Dialler extends ChannelInboundHandlerAdapter {
         object(ctx, "rejected: " + problem);
     }
 
-    /** Why the connection cannot be used; empty if it can. The answer is checked even if it is friendly. */
+    /**
+     * Returns the reason why the connection cannot be used, or an empty string. A response that accepts the connection
+     * is validated too.
+     */
     private String problemOf(HelloReply reply) {
         NettyTransportConfig config = shared.config();
         if (reply.refusal() != HandshakeRefusal.NONE) {
@@ -238,7 +241,7 @@ final class Dialler extends ChannelInboundHandlerAdapter {
             (malformed.isOversized() ? shared.counters().oversizedFrames : shared.counters().malformedFrames)
                     .increment();
         }
-        // With TLS 1.3 a peer that refuses this member's certificate says so when the handshake is over here.
+        // With TLS 1.3, a peer's rejection of our certificate arrives after the handshake has completed on this side.
         if (cause instanceof DecoderException) {
             object(ctx, "TLS: " + Tls.explain(cause));
         } else {
@@ -246,7 +249,7 @@ final class Dialler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Somebody is there, and will not do. */
+    /** Closes the connection, and records why the handshake with a reachable peer failed. */
     private void object(ChannelHandlerContext ctx, String cause) {
         link.peer().onObjection(cause);
         close(ctx, cause);

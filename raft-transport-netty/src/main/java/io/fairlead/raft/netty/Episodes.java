@@ -4,10 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers what has been logged already, so that what a peer repeats every second is said once per episode. An episode
- * ends when it is {@linkplain #end ended}, or after long silence.
+ * Suppresses repeated log messages, such as one for each reconnect attempt. A message is logged again after its key is
+ * {@linkplain #end reset}, or has not occurred for 60 seconds.
  *
- * <p><b>Threads:</b> any; never on the path of a message.
+ * <p><b>Threads:</b> thread-safe. It takes a lock, so it is not used when sending or receiving Raft messages.
  */
 final class Episodes {
     private static final int MAX_REMEMBERED = 256;
@@ -15,7 +15,7 @@ final class Episodes {
 
     private final Map<String, Long> lastSeen = new LinkedHashMap<>();
 
-    /** Tells if {@code what} starts an episode. */
+    /** Records an occurrence of the key, and returns whether it should be logged. */
     synchronized boolean begins(String what, long nowNanos) {
         Long seen = lastSeen.remove(what);
         lastSeen.put(what, nowNanos);
@@ -25,7 +25,7 @@ final class Episodes {
         return seen == null || nowNanos - seen > SILENCE_NANOS;
     }
 
-    /** The next {@code what} will start an episode. */
+    /** Forgets the key, so that its next occurrence is logged. */
     synchronized void end(String what) {
         lastSeen.remove(what);
     }

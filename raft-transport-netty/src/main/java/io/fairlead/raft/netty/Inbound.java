@@ -26,11 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection that a peer has made: admits it or says why not, then hands its messages to the receiver.
+ * An inbound connection from a peer. It accepts or rejects the handshake, then decodes messages and passes them to the
+ * receiver.
  *
- * <p><b>Threads:</b> the connection's event loop.
+ * <p><b>Threads:</b> confined to the connection's event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails also closes the channel, and that is heard.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 final class Inbound {
     private static final Logger LOG = LoggerFactory.getLogger(Inbound.class);
 
@@ -118,7 +119,7 @@ final class Inbound {
         }
     }
 
-    /** Nothing more can be read sensibly: counts why, says it if someone should look, and closes. */
+    /** Counts an unrecoverable error, logs it at a level that depends on its cause, and closes the connection. */
     void onFailure(Throwable failure) {
         if (closed) {
             return;
@@ -167,7 +168,7 @@ final class Inbound {
         ctx.close();
     }
 
-    /** Ties an {@link Inbound} to its channel. */
+    /** Forwards a channel's events to an {@link Inbound}. */
     static final class Handler extends ChannelInboundHandlerAdapter {
         private final Shared shared;
         private final Acceptor acceptor;
@@ -208,13 +209,16 @@ final class Inbound {
             }
         }
 
-        /** Text protocols begin with a word in capitals; members with {@link Wire#MAGIC}. */
+        /**
+         * Returns whether the first byte indicates a text protocol such as HTTP. Those start with an uppercase word,
+         * while peers start with {@link Wire#MAGIC}.
+         */
         private static boolean isGuest(byte first) {
             return first >= 'A' && first <= 'Z' && first != (byte) (Wire.MAGIC >> 24);
         }
 
         private void giveAway(ChannelHandlerContext ctx, ByteBuf in, Consumer<ChannelPipeline> guests) {
-            inbound().onClosed(); // As far as members are concerned.
+            inbound().onClosed(); // Stop treating the channel as a peer connection.
             guests.accept(ctx.pipeline());
             ctx.fireChannelRead(in);
             ctx.pipeline().remove(this);

@@ -24,14 +24,14 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.ThreadFactory;
 
-/** How sockets are driven: with epoll where there is one, else with the JDK's selectors. */
+/** The socket implementation: epoll where it is available, otherwise the JDK's NIO. */
 enum Io {
-    /** Linux. Also tells the kernel when to give a silent peer up. */
+    /** Linux epoll, which also supports kernel timeouts for unresponsive peers. */
     EPOLL(EpollSocketChannel.class, EpollServerSocketChannel.class),
-    /** Everywhere. */
+    /** The JDK's selectors, which are available on every platform. */
     NIO(NioSocketChannel.class, NioServerSocketChannel.class);
 
-    /** Under the name that Netty 4.1 has as well: Spring Boot 3 brings that. */
+    /** Uses the deprecated option name for compatibility with Netty 4.1, which Spring Boot 3 depends on. */
     @SuppressWarnings("deprecation")
     static final ChannelOption<RecvByteBufAllocator> READ_SIZES = ChannelOption.RCVBUF_ALLOCATOR;
 
@@ -45,12 +45,12 @@ enum Io {
         this.serverChannel = serverChannel;
     }
 
-    /** The best that this machine has. */
+    /** Returns epoll if it is allowed and available, otherwise NIO. */
     static Io choose(boolean nativeAllowed) {
         return nativeAllowed && Epoll.isAvailable() ? EPOLL : NIO;
     }
 
-    /** By the classes that Netty 4.1 has as well. */
+    /** Creates the event loops. Uses deprecated classes for compatibility with Netty 4.1. */
     @SuppressWarnings("deprecation")
     EventLoopGroup loops(int count, ThreadFactory threads) {
         return this == EPOLL ? new EpollEventLoopGroup(count, threads) : new NioEventLoopGroup(count, threads);
@@ -61,7 +61,7 @@ enum Io {
         return this == EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
     }
 
-    /** Prepares a connection to a peer. */
+    /** Sets the channel type and socket options for an outbound connection. */
     void configure(Bootstrap bootstrap, Address address, long deadPeerMillis) {
         if (address.isUnixSocket()) {
             bootstrap.channel(this == EPOLL ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class);
@@ -78,7 +78,7 @@ enum Io {
         }
     }
 
-    /** Prepares the accepting side. */
+    /** Sets the channel type and socket options for a listening socket and its connections. */
     void configure(ServerBootstrap bootstrap, Address address, long deadPeerMillis) {
         if (address.isUnixSocket()) {
             bootstrap.channel(

@@ -6,18 +6,18 @@ import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.SnapshotChunk;
 
 /**
- * What may wait for what. Each lane is a connection of its own, so that what is in one never waits for another's bytes;
- * within a lane messages keep their order. Their numbers are part of the wire format.
+ * A traffic class. Each lane has its own connection, so that large messages cannot delay those of another lane.
+ * Messages within a lane keep their order. The lane numbers are part of the wire format.
  */
 enum Lane {
-    /** Votes, heartbeats, read indexes, questions to the leader, and all replies. */
+    /** Carries votes, heartbeats, ReadIndex requests, application requests to the leader, and all responses. */
     URGENT(0),
     /**
-     * Entries and proposals. Also the empty AppendEntries: ahead of the entries sent before it it would be refused, and
-     * the leader would start to probe.
+     * Carries entries and proposals. An empty AppendEntries uses this lane too: if it overtook earlier entries, the
+     * follower would reject it and the leader would fall back to probing.
      */
     ENTRIES(1),
-    /** Bytes of snapshots. Dialled when needed, closed when idle. */
+    /** Carries snapshot chunks. The connection is opened on demand and closed when idle. */
     SNAPSHOT(2);
 
     private static final Lane[] BY_NUMBER = values();
@@ -28,7 +28,7 @@ enum Lane {
         this.number = number;
     }
 
-    /** What stands for this lane in the handshake. */
+    /** Returns the number that identifies this lane in the handshake. */
     int number() {
         return number;
     }

@@ -13,33 +13,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one peer for one lane: keeps a connection, and the messages that wait for it.
+ * Maintains the outbound connection and the message queue for one peer and lane.
  *
- * <p>Messages wait as the objects they are; they become bytes only when the socket takes some. So a stalled peer costs
- * references to entries that the log's cache has anyway, and the bound on waiting bytes is a bound on what is lost when
- * the connection breaks.
+ * <p>Messages are encoded only when the socket is writable. A stalled peer therefore holds only references to entries
+ * that are in the log cache anyway. The queue's size limit also bounds how much is lost when the connection breaks.
  *
- * <p><b>Threads:</b> {@link #send} any; the rest belongs to the loop.
+ * <p><b>Threads:</b> any thread may call {@link #send}; all other methods run on the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails also closes the channel, and that is heard.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 final class Link {
-    /** Frames are put together up to this size, so that one write carries many. */
+    /** Frames are batched up to this size, so that one socket write carries many of them. */
     private static final int BATCH_BYTES = 64 << 10;
 
-    /** A peer that is reached answers sooner, on most networks. */
+    /** A connection attempt counts as stuck after this time. On most networks, a reachable peer responds sooner. */
     private static final long STUCK_NANOS = 200_000_000;
 
-    /** Where the connection stands. */
+    /** The state of the connection. */
     private enum State {
-        /** Not wanted now. */
+        /** No connection is needed at the moment. */
         IDLE,
-        /** Being made; messages wait for it. */
+        /** The connection is being established, and messages are queued. */
         DIALLING,
-        /** Messages flow. */
+        /** The handshake has succeeded, and messages are sent. */
         READY,
-        /** Failed; the next attempt comes after a pause. Messages are dropped. */
+        /** The connection failed and will be retried after a backoff. Messages are dropped meanwhile. */
         PAUSED,
-        /** Never again. */
+        /** The link is permanently closed. */
         CLOSED
     }
 
@@ -86,7 +85,7 @@ final class Link {
         return lane;
     }
 
-    /** Queues a message, or drops it if too much is waiting already. Any thread. */
+    /** Queues a message, or drops it if the send buffer is full. Any thread may call this method. */
     void send(Outgoing outgoing) {
         if (reserve(outgoing.size)) {
             sendQueue.push(outgoing);
@@ -98,7 +97,10 @@ final class Link {
         }
     }
 
-    /** Takes room for {@code size} bytes. A message larger than the whole bound may wait alone. */
+    /**
+     * Reserves {@code size} bytes of the send buffer. A message larger than the whole buffer is accepted if the buffer
+     * is empty.
+     */
     private boolean reserve(int size) {
         long after = waitingBytes.addAndGet(size);
         if (after <= maxWaitingBytes || after == size) {
@@ -115,7 +117,10 @@ final class Link {
         }
     }
 
-    /** Takes a message over from the queue; tells if {@link #write} must be called, which it must be told once. */
+    /**
+     * Accepts a message from the send queue. Returns true for the first message since the last {@link #write}; the
+     * caller must then call that method.
+     */
     boolean offer(Outgoing outgoing) {
         assert loop.inEventLoop();
         if (state == State.PAUSED || state == State.CLOSED) {
@@ -129,7 +134,7 @@ final class Link {
         return first;
     }
 
-    /** Turns waiting messages into bytes while the socket takes them, and flushes once. */
+    /** Encodes and writes queued messages while the socket is writable, then flushes once. */
     void write() {
         assert loop.inEventLoop();
         touched = false;
@@ -162,7 +167,10 @@ final class Link {
         }
     }
 
-    /** A buffer counts as waiting until its last byte has left, and a long one on a slow way would look like a stall. */
+    /**
+     * Splits a large buffer into several writes. Netty counts a buffer as pending until its last byte is sent, so a
+     * large one on a slow network would look like a stall.
+     */
     private static void writeInPieces(Channel to, ByteBuf batch) {
         while (batch.readableBytes() > BATCH_BYTES) {
             to.write(batch.readRetainedSlice(BATCH_BYTES), to.voidPromise());
@@ -197,7 +205,7 @@ final class Link {
         return batch;
     }
 
-    /** Makes the connection, if it is wanted always. */
+    /** Connects to the peer, unless this lane connects only on demand. */
     void open() {
         if (state == State.IDLE && !lane.isOnDemand()) {
             dial();
@@ -212,7 +220,7 @@ final class Link {
         dialler.dial(attempts++);
     }
 
-    /** The peer has accepted the connection. */
+    /** Starts sending after the peer has accepted the handshake. */
     void onAccepted(Dialler of, Channel accepted, HelloReply reply) {
         if (dialler != of) {
             return;
@@ -231,14 +239,17 @@ final class Link {
         write();
     }
 
-    /** The peer does not want this connection, and will hardly want the next one. */
+    /**
+     * Switches to the maximum backoff after a rejected handshake, because the peer will probably reject the next one
+     * too.
+     */
     void onRefused(Dialler of) {
         if (dialler == of) {
             backoff.jumpToMax();
         }
     }
 
-    /** There is no connection (any more), whoever caused that. */
+    /** Handles a failed attempt or a lost connection: drops the queued messages and schedules a retry. */
     void onEnded(Dialler of, String cause) {
         if (dialler != of) {
             return;
@@ -264,8 +275,8 @@ final class Link {
     }
 
     /**
-     * Ends a pause. An attempt that nobody has answered for a while is of a time when the peer could not be reached, and the
-     * kernel repeats it ever more rarely: what waits is better off with another one.
+     * Reconnects without waiting for the backoff. Also restarts a stuck connection attempt, because the kernel
+     * retransmits its SYN at growing intervals and a new attempt will succeed sooner.
      */
     void hurry() {
         if (state == State.PAUSED) {
@@ -282,7 +293,7 @@ final class Link {
         return System.nanoTime() - dialledNanos >= STUCK_NANOS;
     }
 
-    /** The peer's address has changed. */
+    /** Reconnects after the peer's address has changed. */
     void redial() {
         if (state != State.CLOSED) {
             abandon(State.IDLE, DropCause.CONNECTION_LOST);
@@ -290,7 +301,7 @@ final class Link {
         }
     }
 
-    /** Closes the connection, once and for all; what was written before goes out. */
+    /** Closes the link permanently. Data that was already written to the socket is still sent. */
     void close() {
         abandon(State.CLOSED, DropCause.CLOSED);
     }
@@ -320,7 +331,7 @@ final class Link {
         release(released);
     }
 
-    /** Nothing of it was sent, which who sent it may want to know. */
+    /** Counts a dropped message, and notifies the node that it was definitely not sent. */
     private void drop(Outgoing outgoing, DropCause cause) {
         shared.counters().dropped(cause);
         peer.counters().sendFailures.increment();
@@ -345,7 +356,10 @@ final class Link {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** Gives the peer up if the socket takes nothing for too long, which not every kernel does by itself. */
+    /**
+     * Closes the connection if the socket accepts no data within the dead-peer timeout. Not every kernel does this
+     * itself.
+     */
     private void watchStall(Channel stalled) {
         if (watchingStall) {
             return;
@@ -359,7 +373,7 @@ final class Link {
                     if (channel != stalled || stalled.isWritable()) {
                         return;
                     }
-                    // As much may wait as before because there was room for more meanwhile.
+                    // An unchanged backlog means a stall only if nothing new was written meanwhile.
                     if (lastUseNanos == lastWrite && stalled.bytesBeforeWritable() >= bytes) {
                         stalled.close();
                     } else {

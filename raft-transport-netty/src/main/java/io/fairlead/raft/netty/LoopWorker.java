@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker that runs on one of the transport's event loops: what arrives from a peer is handled, and what is sent in
- * answer leaves, without another thread being woken.
+ * A worker that runs on one of the transport's event loops, so that a peer's message is handled and the response is
+ * sent without waking another thread.
  */
 final class LoopWorker implements Worker {
     private static final Logger LOG = LoggerFactory.getLogger(LoopWorker.class);
@@ -51,7 +51,7 @@ final class LoopWorker implements Worker {
         }
     }
 
-    @SuppressWarnings("CatchingUnchecked") // The root of the task: what gets here must not reach the loop.
+    @SuppressWarnings("CatchingUnchecked") // A task's exception must not reach the event loop.
     private void run(Runnable task) {
         if (closed) {
             return;
@@ -75,7 +75,7 @@ final class LoopWorker implements Worker {
             return;
         }
         try {
-            loop.submit(() -> {}).awaitUninterruptibly(); // Behind the task under way.
+            loop.submit(() -> {}).awaitUninterruptibly(); // Waits for the running task to finish.
         } catch (RejectedExecutionException e) {
             loop.terminationFuture().awaitUninterruptibly();
         }

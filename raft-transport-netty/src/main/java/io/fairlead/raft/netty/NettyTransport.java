@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads:</b> thread-safe. Only {@link #start} and {@link #close} block, and they hold no lock while they do.
  * The receiver is called on the event loops.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails also closes the channel, and that is heard.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
     private static final Peer[] NO_PEERS = {};
@@ -48,12 +48,12 @@ public final class NettyTransport implements Transport {
     private final Io io;
     private final Counters counters = new Counters();
 
-    /** Those that {@link #addPeer} named; guarded by this. */
+    /** The addresses that were registered with {@link #addPeer}, by member ID. Guarded by {@code this}. */
     private final Map<Long, List<Address>> named = new HashMap<>();
-    /** Where others that are connected say that they are; written under this. */
+    /** The addresses that connected members advertised in their handshakes. Writes are guarded by {@code this}. */
     private final Map<Long, List<Address>> heardOf = new ConcurrentHashMap<>();
 
-    /** Replaced, never changed; written under this. */
+    /** A copy-on-write array of the peers. Writes are guarded by {@code this}. */
     private volatile Peer[] peers = NO_PEERS;
 
     private volatile @Nullable Running running;
@@ -61,7 +61,7 @@ public final class NettyTransport implements Transport {
     private boolean started;
     private boolean closed;
 
-    /** What exists between start and close. */
+    /** The state that exists only while the transport is running. */
     private record Running(
             Shared shared, Acceptor acceptor, String boundAddress, Map<EventLoop, SendQueue> sendQueues) {}
 
@@ -97,7 +97,7 @@ public final class NettyTransport implements Transport {
         Acceptor acceptor = new Acceptor(shared, new Connections());
         String bound;
         try {
-            bound = Address.format(acceptor.listen(group)); // Waits for an event loop, so nothing may be locked.
+            bound = Address.format(acceptor.listen(group)); // Blocks on an event loop, so no lock may be held here.
         } catch (RuntimeException e) {
             resolver.close();
             throw e;
@@ -132,7 +132,7 @@ public final class NettyTransport implements Transport {
         return now.boundAddress;
     }
 
-    /** How many connections peers have made to this member. */
+    /** Returns the number of open inbound peer connections. */
     int openInboundConnections() {
         Running now = running;
         return now == null ? 0 : now.acceptor.openConnections();
@@ -221,7 +221,7 @@ public final class NettyTransport implements Transport {
                 : threads.start(name);
     }
 
-    /** Made when they are first needed; their threads start with their first task. */
+    /** Returns the event loops, creating them on first use. Each thread starts with its first task. */
     private synchronized EventLoopGroup loops() {
         EventLoopGroup present = loops;
         if (present == null) {
@@ -274,7 +274,7 @@ public final class NettyTransport implements Transport {
         return peer;
     }
 
-    /** Lets what was sent before go out, then closes the connections to a member. */
+    /** Writes the queued messages, then closes the connections to a member. */
     private synchronized void disconnect(long memberId) {
         Peer peer = find(memberId);
         Running now = running;
@@ -326,7 +326,7 @@ public final class NettyTransport implements Transport {
         return false;
     }
 
-    /** Netty's own kind of thread, under a name that says whose it is. */
+    /** Creates Netty threads whose names include the member ID. */
     private static final class IoThreads extends DefaultThreadFactory {
         private final AtomicInteger count = new AtomicInteger();
         private final String prefix;
@@ -342,7 +342,10 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** What the accepting side tells: on event loops, a few times in a connection's life. */
+    /**
+     * Updates the peers when an inbound connection opens or closes. Runs on the event loops, and rarely enough to take
+     * a lock.
+     */
     private final class Connections implements Acceptor.Listener {
         @Override
         public void onConnected(long memberId, String address) {

@@ -15,9 +15,9 @@ import io.fairlead.raft.message.SnapshotChunk;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A message on its way to a link, as a node of the {@link SendQueue}. */
+/** An outbound message, which is also a linked-list node of the {@link SendQueue}. */
 final class Outgoing {
-    /** More than the fields of any message take, with frame header and group. */
+    /** An upper bound for the size of a message's fixed fields, including the frame header and the group ID. */
     private static final int FIELDS_BYTES = 112;
 
     private static final int BYTES_PER_MEMBER = 320;
@@ -26,7 +26,7 @@ final class Outgoing {
     final Link link;
     final long groupId;
     final RaftMessage message;
-    /** About the size of the frame, never much less. */
+    /** The estimated frame size, which is never much smaller than the actual size. */
     final int size;
 
     @Nullable Outgoing next;
@@ -38,7 +38,10 @@ final class Outgoing {
         this.size = size;
     }
 
-    /** How many bytes the frame of {@code message} will take, at most, configurations with long addresses aside. */
+    /**
+     * Returns an upper bound for the frame size of {@code message}. Only a configuration with very long addresses can
+     * exceed it.
+     */
     static int sizeOf(RaftMessage message) {
         if (message instanceof AppendEntries append) {
             return FIELDS_BYTES + sizeOf(append.entries());

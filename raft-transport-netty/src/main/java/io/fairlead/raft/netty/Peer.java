@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another member, as this one reaches it: a link per lane, all on one event loop.
+ * The outbound connections to another member: one link per lane, all on the same event loop.
  *
- * <p><b>Threads:</b> {@link #link} and {@link #problem} any; the rest belongs to the loop.
+ * <p><b>Threads:</b> any thread may call {@link #link} and {@link #problem}; all other methods run on the event loop.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
@@ -28,11 +28,11 @@ final class Peer {
     private final PeerCounters counters = new PeerCounters();
     /** All addresses of the member, in the order in which they are tried. */
     private List<Address> addresses;
-    /** Where the member itself says that it is, if it says so. */
+    /** The addresses that the member advertised in its handshake, if any. */
     private List<Address> ownWord = List.of();
-    /** Where it was said to be before, the latest first. */
+    /** The member's previously configured addresses, most recent first. */
     private final Deque<List<Address>> former = new ArrayDeque<>();
-    /** Where else it may be: all of these without {@link #addresses}. */
+    /** The advertised and previous addresses that are not in {@link #addresses}. */
     private List<Address> elsewhere = List.of();
 
     private long failingSinceNanos;
@@ -67,12 +67,13 @@ final class Peer {
         return Address.format(addresses);
     }
 
-    /** An address to dial, and the how manieth attempt there it is, from 0. */
+    /** An address to connect to, and the zero-based attempt number for that address. */
     record Target(Address address, int attempt) {}
 
     /**
-     * Where to dial it: in turns where it is said to be, and where else it may be. The last word may be an old one: a
-     * member that has moved is still named by its former address, until the configuration of each group is changed.
+     * Selects the address for a connection attempt, alternating between the configured and the fallback addresses. The
+     * configured address can be outdated: after a member moves, each group reports the old address until its
+     * configuration is changed.
      */
     Target target(int attempt) {
         if (elsewhere.isEmpty()) {
@@ -100,7 +101,7 @@ final class Peer {
         return link;
     }
 
-    /** Makes the connections that are wanted always. */
+    /** Opens the connections of all lanes that do not connect on demand. */
     void open() {
         assert loop.inEventLoop();
         for (Link link : links.values()) {
@@ -108,7 +109,7 @@ final class Peer {
         }
     }
 
-    /** The member has moved. */
+    /** Updates the member's addresses, and reconnects if they have changed. */
     void moveTo(List<Address> newAddresses) {
         assert loop.inEventLoop();
         if (!newAddresses.equals(addresses)) {
@@ -125,9 +126,9 @@ final class Peer {
     }
 
     /**
-     * The member has just connected to this one, so it is likely to be reached now.
+     * Retries failed connections immediately, because the member has just connected to us and is probably reachable.
      *
-     * @param newOwnWord where it says that it is; empty if it does not
+     * @param newOwnWord the addresses that the member advertised, if any
      */
     void onHeardFrom(List<Address> newOwnWord) {
         assert loop.inEventLoop();
@@ -142,17 +143,20 @@ final class Peer {
         shared.counters().peers.remove(memberId, counters);
     }
 
-    /** Whoever answered there cannot be talked to. */
+    /** Records why the handshake with a reachable peer failed. */
     void onObjection(String cause) {
         problem = "at " + address() + ": " + cause;
     }
 
-    /** What has kept the last connection from being made, if somebody was there; empty if all is well. Any thread. */
+    /**
+     * Returns why the last handshake failed, or an empty string if none has failed since the last success. Any thread
+     * may call this method.
+     */
     String problem() {
         return problem;
     }
 
-    /** A link is ready for messages. */
+    /** Resets the failure state when a connection becomes ready for messages. */
     void onReady(Lane lane) {
         problem = "";
         if (lane == Lane.ENTRIES) {
@@ -173,7 +177,7 @@ final class Peer {
         warned = false;
     }
 
-    /** A link broke, or could not be made. */
+    /** Handles a lost connection, a failed attempt or a full send buffer. Logs one warning if failures persist. */
     void onFailure(Lane lane, String cause, boolean lostMessages) {
         if (lane == Lane.ENTRIES) {
             counters.setConnected(false);

@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns host names into addresses, anew for each dial, on a thread of its own: the system's resolver blocks, for many
- * seconds if the name server is away, and event loops must not. Literal addresses never leave the caller's thread.
+ * Resolves host names for each connection attempt. Lookups run on a dedicated thread, because the system resolver can
+ * block for many seconds and event loops must not. IP addresses are parsed on the caller's thread.
  */
 final class Resolver implements AutoCloseable {
     private final ThreadPoolExecutor executor;
@@ -28,13 +28,14 @@ final class Resolver implements AutoCloseable {
     }
 
     /**
-     * Looks an address up; the answer comes on {@code loop}.
+     * Resolves an address, and notifies the future's listeners on {@code loop}.
      *
-     * @param attempt picks one of several addresses, so that repeated attempts try all
+     * @param attempt selects one of several IP addresses, so that repeated attempts try all of them
      */
     Future<InetSocketAddress> resolve(Address address, int attempt, EventLoop loop) {
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(address.host());
-        if (literal != null && address.host().indexOf('%') < 0) { // Only the system knows its network interfaces.
+        // An IPv6 address with a zone ID needs the system resolver, which knows the network interfaces.
+        if (literal != null && address.host().indexOf('%') < 0) {
             try {
                 return loop.newSucceededFuture(
                         new InetSocketAddress(InetAddress.getByAddress(address.host(), literal), address.port()));

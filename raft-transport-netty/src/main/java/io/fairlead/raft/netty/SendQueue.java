@@ -7,16 +7,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of messages from any thread to the links of one event loop. The first message after a pause schedules one
- * drain; all that come until it runs share it, its wake-up, and one flush per link. Batching is never timed: it is what
- * piled up while the loop was on its way.
+ * Passes messages from any thread to the links of one event loop. The first message in an empty queue schedules a
+ * drain. All messages that arrive before the drain runs share one wake-up and one flush per link; no timer delays a
+ * batch.
  *
- * <p>A stack whose top producers swap in and the loop takes off whole: one atomic operation per message, and the
- * producer that finds it empty knows that it has to call the loop. A message sent on the loop itself wakes nobody.
+ * <p>The queue is a lock-free stack that the event loop removes all at once, so each message costs one atomic
+ * operation. Sending from the event loop itself wakes no thread.
  *
- * <p><b>Order:</b> messages of one thread reach their links in the order of its calls.
+ * <p><b>Order:</b> the messages of one thread reach their links in the order in which they were sent.
  *
- * <p><b>Threads:</b> {@link #push} any; the rest belongs to the loop.
+ * <p><b>Threads:</b> any thread may call {@link #push}; all other methods run on the event loop.
  */
 final class SendQueue {
     private final EventLoop loop;
@@ -28,7 +28,7 @@ final class SendQueue {
         this.loop = loop;
     }
 
-    /** Hands a message to its link, soon. */
+    /** Queues a message, and schedules a drain if the queue was empty. */
     void push(Outgoing outgoing) {
         Outgoing below;
         do {
@@ -40,7 +40,7 @@ final class SendQueue {
         }
     }
 
-    /** Gives all waiting messages to their links, and lets each of these write once. */
+    /** Passes all queued messages to their links, then lets each of those links write once. */
     void drain() {
         assert loop.inEventLoop();
         Outgoing first = reverse(top.getAndSet(null));
@@ -58,7 +58,7 @@ final class SendQueue {
         touched.clear();
     }
 
-    /** The stack has the newest on top; the links want the oldest first. */
+    /** Reverses the stack, so that the oldest message comes first. */
     private static @Nullable Outgoing reverse(@Nullable Outgoing stack) {
         Outgoing reversed = null;
         Outgoing rest = stack;

@@ -2,7 +2,7 @@ package io.fairlead.raft.netty;
 
 import io.fairlead.raft.spi.Transport;
 
-/** What all connections of one transport have in common. */
+/** The configuration and services that all connections of a transport share. */
 record Shared(
         NettyTransportConfig config,
         Io io,

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLException;
  */
 public final class Tls {
     private static final Pattern ALERT = Pattern.compile(".*fatal alert: (\\w+).*", Pattern.DOTALL);
-    /** What is said of a certificate that somebody does not take. */
+    /** The TLS alerts that mean that the remote side rejected a certificate. */
     private static final Set<String> REFUSALS = Set.of(
             "bad_certificate",
             "unsupported_certificate",
@@ -36,7 +36,7 @@ public final class Tls {
             "certificate_unknown",
             "unknown_ca");
 
-    /** What Java says when OpenSSL refuses a certificate in plain text, as it does in TLS 1.3. */
+    /** The JDK's error message when OpenSSL rejects a certificate with an unencrypted alert, as it does in TLS 1.3. */
     private static final String PLAIN_ALERT = "Insufficient buffer remaining for AEAD cipher fragment (2)";
 
     private final SslContext client;

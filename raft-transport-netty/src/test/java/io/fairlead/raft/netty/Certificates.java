@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
-/** An authority and certificates signed by it, as PEM files. */
+/** A test certificate authority (CA) and the certificates that it signs, stored as PEM files. */
 final class Certificates {
     private final Path directory;
     private final String name;
@@ -18,7 +18,7 @@ final class Certificates {
         this.authority = authority;
     }
 
-    /** A new authority; its files are named after it. */
+    /** Creates a CA, and writes its certificate to a file with the given name. */
     static Certificates authority(Path directory, String name) throws Exception {
         X509Bundle authority = builder(name).setIsCertificateAuthority(true).buildSelfSigned();
         Certificates certificates = new Certificates(directory, name, authority);
@@ -26,24 +26,24 @@ final class Certificates {
         return certificates;
     }
 
-    /** A key whose certificate this authority signs. */
+    /** Creates a key and a CA-signed certificate for a member. */
     void sign(String member, UnaryOperator<CertificateBuilder> alternativeName) throws Exception {
         X509Bundle bundle = alternativeName.apply(builder(member)).buildIssuedBy(authority);
         Files.writeString(pem(member), bundle.getCertificatePEM());
         Files.writeString(key(member), bundle.getPrivateKeyPEM());
     }
 
-    /** The certificate of a member, or of the authority itself. */
+    /** Returns the certificate file of a member or of the CA. */
     Path pem(String member) {
         return directory.resolve(member + ".pem");
     }
 
-    /** The private key of a member. */
+    /** Returns the private key file of a member. */
     Path key(String member) {
         return directory.resolve(member + ".key");
     }
 
-    /** The certificate that members of this authority trust. */
+    /** Returns the certificate file of the CA. */
     Path trusted() {
         return pem(name);
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What those meet who embed the library for the first time, and do what seems right to them. */
+/** Tests the typical steps and mistakes of developers who embed the library for the first time. */
 @Tag("extended")
 class FirstStepsTest {
     @TempDir
@@ -183,7 +183,7 @@ class FirstStepsTest {
     @Test
     void whoever_waits_in_a_callback_for_another_answer_is_told_so_at_once() throws Exception {
         RaftGroup<Long> alone = start(1, 1, Membership.at(addresses[0]));
-        // Chained before there is an answer: what is chained behind one runs on the thread of the test.
+        // Attach the stage before the future completes; otherwise it would run on the test thread.
         CompletableFuture<Long> first = new CompletableFuture<>();
         CompletionStage<Long> second = first.thenApply(
                 sum -> alone.propose(one()).toCompletableFuture().join());
@@ -213,7 +213,7 @@ class FirstStepsTest {
                 .anyMatch(finding -> finding.contains("member 1 belongs to cluster 1, member 2 to 2"));
     }
 
-    /** Each says itself where it is. */
+    /** The cluster works because each member advertises its own address in the handshake. */
     @Test
     void two_addresses_that_are_swapped_in_one_list_do_not_matter() throws Exception {
         RaftGroup<Long> first = start(1, 1, Membership.at(addresses[0], addresses[2], addresses[1]));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Who is let in, and what happens to those who say what cannot be said. */
+/** Tests which peers may connect, and how protocol violations are handled. */
 class HandshakeTest {
     private static final Heartbeat HEARTBEAT = new Heartbeat(1, 2, 3, 4, 5, 6);
 
@@ -70,8 +70,12 @@ class HandshakeTest {
         }
 
         private void assertRefused(Node one, Node two) {
-            Nodes.await("repeated refusals, seen here", () -> one.stats().handshakesRefusedByPeers() >= 3);
-            Nodes.await("repeated refusals, seen there", () -> two.stats().handshakesRefusedHere() >= 3);
+            Nodes.await(
+                    "repeated rejections counted by the sender",
+                    () -> one.stats().handshakesRefusedByPeers() >= 3);
+            Nodes.await(
+                    "repeated rejections counted by the receiver",
+                    () -> two.stats().handshakesRefusedHere() >= 3);
             assertThat(one.stats().connects()).isZero();
             assertThat(two.stats().accepted()).isZero();
         }
@@ -164,7 +168,7 @@ class HandshakeTest {
             Node two = nodes.start(2);
             byte[] noise = new byte[10_000];
             new Random(3).nextBytes(noise);
-            noise[0] = 0; // a length that is allowed
+            noise[0] = 0; // Keep the frame length within the limit.
             noise[1] = 0;
             try (Socket socket = admitted(two)) {
                 socket.getOutputStream().write(RawPeer.bytesOf(HEARTBEAT));

@@ -117,7 +117,10 @@ class LibraryReferenceTest {
         return table.toString();
     }
 
-    /** Returns the actual default. The Javadoc's words are used only where they say more than a number can. */
+    /**
+     * Returns the actual default value. The Javadoc's description of it is included unless that is just a number or
+     * boolean.
+     */
     private static String defaultOf(String name, Object value, String documented) {
         String actual;
         if (value instanceof Duration duration) {

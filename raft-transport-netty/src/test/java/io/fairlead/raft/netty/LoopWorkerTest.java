@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Loops of groups on the transport's event loops. */
+/** Tests running consensus loops on the transport's event loops. */
 class LoopWorkerTest {
     private final Nodes nodes = new Nodes();
     private final Node one = nodes.create(1, Nodes.CLUSTER, "127.0.0.1:0", options -> options);
@@ -50,7 +50,7 @@ class LoopWorkerTest {
             loop.execute(() -> {
                 ran.add(number);
                 if (number == 50) {
-                    throw new IllegalStateException("as this test wants it");
+                    throw new IllegalStateException("expected by this test");
                 }
             });
         }

@@ -14,12 +14,15 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What GraalVM's native-image is told about this module; about Netty's own classes Netty tells it. */
+/** Checks this module's metadata for GraalVM native images. Netty ships the metadata for its own classes. */
 class NativeImageTest {
     private static final String METADATA =
             "/META-INF/native-image/io.fairlead/raft-transport-netty/reflect-config.json";
 
-    /** Netty asks a handler's class which events it can leave out. Without an answer it leaves out none, which is slower. */
+    /**
+     * Netty uses reflection to find the events that a handler ignores. Without metadata it delivers all events, which
+     * is slower.
+     */
     @Test
     void the_metadata_names_every_handler_and_nothing_else() throws IOException {
         List<String> handlers = new ClassFileImporter()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Members that show each other certificates. */
+/** Tests mutual TLS between members. */
 class TlsTest {
     @Test
     void members_of_one_authority_talk_and_others_do_not(@TempDir Path directory) throws Exception {

@@ -6,9 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Writes protobuf fields from the last byte to the first. When the length of a nested message must be written its bytes
- * are already there, so one pass is enough and nothing is measured twice. Fields whose value is the default are left
- * out, as proto3 wants it.
+ * Writes protobuf fields from the last byte to the first. A nested message is written before its length prefix, so no
+ * separate pass is needed to compute sizes. Fields with default values are omitted, as in proto3.
  *
  * <p>Callers write fields in descending order of their numbers.
  */
@@ -25,12 +24,12 @@ final class BackwardWriter {
     private byte[] array = new byte[512];
     private int position = array.length;
 
-    /** Forgets what was written. */
+    /** Discards the written bytes. */
     void clear() {
         position = array.length;
     }
 
-    /** Where the written bytes are; they start at {@link #position()} and end with the array. */
+    /** Returns the backing array. The written bytes extend from {@link #position()} to its end. */
     byte[] array() {
         return array;
     }
@@ -39,7 +38,7 @@ final class BackwardWriter {
         return position;
     }
 
-    /** How many bytes have been written. */
+    /** Returns the number of bytes written. */
     int length() {
         return array.length - position;
     }
@@ -88,7 +87,10 @@ final class BackwardWriter {
         }
     }
 
-    /** Starts a field whose contents have been written, or will be put behind everything else. */
+    /**
+     * Writes the tag and length of a bytes field. Its contents were either just written, or will be appended at the end
+     * of the frame.
+     */
     void lengthAndTag(int field, int length) {
         rawVarint(length);
         tag(field, BYTES);
@@ -121,7 +123,7 @@ final class BackwardWriter {
         }
     }
 
-    /** The written bytes as an array of their own. */
+    /** Returns a copy of the written bytes. */
     byte[] toByteArray() {
         return Arrays.copyOfRange(array, position, array.length);
     }

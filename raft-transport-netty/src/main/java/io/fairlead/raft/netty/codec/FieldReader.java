@@ -6,16 +6,16 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Reads the fields of one protobuf message from a part of an array, by a {@link Shape}: numbers into slots named by
- * their field, and where the bytes of a field of bytes stand. Fields that the shape does not know are passed over;
- * fields that are not there read as 0.
+ * Parses one protobuf message from a range of an array, according to a {@link Shape}. It stores the value of each
+ * numeric field, and the offset and length of each bytes field. Unknown fields are skipped, and absent fields read as
+ * 0.
  */
 final class FieldReader {
-    /** Which wire type each field of a message has; unknown fields have none. */
+    /** The expected wire type of each known field of a message. */
     static final class Shape {
         private final int[] wireTypes;
 
-        /** The wire types of the fields 1, 2 and so on. */
+        /** Creates a schema from the wire types of fields 1, 2 and so on. */
         Shape(int... wireTypes) {
             this.wireTypes = wireTypes;
         }
@@ -35,8 +35,8 @@ final class FieldReader {
     /**
      * Reads all fields between {@code from} and {@code to}.
      *
-     * @return the last field of bytes that the shape knows; 0 if there was none
-     * @throws MalformedFrameException if the bytes are not fields, or a field has another wire type than its shape says
+     * @return the number of the last known bytes field that was read, or 0 if there was none
+     * @throws MalformedFrameException if the bytes are not valid protobuf, or a field has an unexpected wire type
      */
     int read(byte[] array, int from, int to, Shape shape) {
         this.array = array;
@@ -86,12 +86,12 @@ final class FieldReader {
         }
     }
 
-    /** The value of a field of numbers. */
+    /** Returns the value of a numeric field. */
     long number(int field) {
         return values[field];
     }
 
-    /** The value of a field that is written in zigzag form. */
+    /** Returns the value of a zigzag-encoded field. */
     long zigzag(int field) {
         return (values[field] >>> 1) ^ -(values[field] & 1);
     }
@@ -100,7 +100,7 @@ final class FieldReader {
         return values[field] != 0;
     }
 
-    /** The value of a field that counts something. */
+    /** Returns the value of a field that must be a non-negative {@code int}. */
     int count(int field) {
         long value = values[field];
         if (value < 0 || value > Integer.MAX_VALUE) {
@@ -109,12 +109,12 @@ final class FieldReader {
         return (int) value;
     }
 
-    /** Where a field of bytes starts; says nothing if its {@link #length} is 0. */
+    /** Returns the offset of a bytes field. The result is undefined if the field's {@link #length} is 0. */
     int start(int field) {
         return starts[field];
     }
 
-    /** How long a field of bytes is. */
+    /** Returns the length of a bytes field. */
     int length(int field) {
         return (int) values[field];
     }
@@ -127,9 +127,9 @@ final class FieldReader {
     }
 
     /**
-     * Where each occurrence of a field of bytes stands in the message read last: start and length by turns.
+     * Returns an offset and a length for each occurrence of a repeated bytes field in the last message read.
      *
-     * @throws MalformedFrameException if there are more than {@code most}
+     * @throws MalformedFrameException if there are more than {@code maxCount} occurrences
      */
     int[] repeated(int field, int most) {
         int[] places = new int[16];
@@ -165,7 +165,7 @@ final class FieldReader {
         throw new MalformedFrameException("a varint is longer than 10 bytes");
     }
 
-    /** Reads numbers, one behind the other, that fill a field of bytes. */
+    /** Reads a packed repeated field of varints. */
     long[] packed(int field) {
         int from = starts[field];
         int to = from + length(field);

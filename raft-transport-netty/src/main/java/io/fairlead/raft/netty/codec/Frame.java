@@ -1,9 +1,9 @@
 package io.fairlead.raft.netty.codec;
 
 /**
- * The body of one frame. Reused: valid only during the call that hands it out.
+ * The body of one frame. The object is reused, so it is valid only during the callback that receives it.
  *
- * <p>The array belongs to whoever decodes the frame, unless it is {@linkplain #isBorrowed() borrowed}.
+ * <p>The decoder may keep the backing array, unless the array is {@linkplain #isBorrowed() borrowed}.
  */
 public final class Frame {
     private byte[] array = new byte[0];
@@ -35,17 +35,17 @@ public final class Frame {
         return offset + length;
     }
 
-    /** Bytes of the body. */
+    /** Returns the length of the body in bytes. */
     public int length() {
         return length;
     }
 
-    /** The checksum that came with the frame. */
+    /** Returns the checksum from the frame header. */
     int crc32c() {
         return crc32c;
     }
 
-    /** Tells if the array will be written over by the next frame. */
+    /** Returns whether the next frame may overwrite the backing array. */
     boolean isBorrowed() {
         return borrowed;
     }

@@ -3,19 +3,19 @@ package io.fairlead.raft.netty.codec;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Cuts the bytes of a connection into frames: {@code length u32 | crc32c u32 | body}, big-endian, where {@code length}
- * counts the body. The first frame has the {@linkplain Wire#MAGIC magic} before it.
+ * Splits a connection's byte stream into frames: {@code length u32 | crc32c u32 | body}, big-endian, where
+ * {@code length} is the size of the body. The {@linkplain Wire#MAGIC magic number} precedes the first frame.
  *
- * <p>A body is copied once, from the socket's buffer into an array of its exact size, also if it comes in many reads.
- * Small bodies go through one array that is used again and again.
+ * <p>Each body is copied only once, from the socket buffer into an array of its exact size, even if it arrives in
+ * several reads. Small bodies share one reused array.
  *
- * <p><b>Threads:</b> the connection's event loop.
+ * <p><b>Threads:</b> confined to the connection's event loop.
  */
 public final class FrameAssembler {
-    /** Takes the frames. */
+    /** Receives complete frames. */
     @FunctionalInterface
     public interface Sink {
-        /** A whole frame is there; it is valid until this call returns. */
+        /** Handles a complete frame, which is valid until this call returns. */
         void onFrame(Frame frame);
     }
 
@@ -31,20 +31,20 @@ public final class FrameAssembler {
     private int bodyFilled;
     private int maxFrameBytes;
 
-    /** Starts with the magic. */
+    /** Creates an assembler that expects the stream to start with the magic number. */
     public FrameAssembler(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }
 
-    /** Sets the largest body from the next frame on. */
+    /** Sets the maximum body size for subsequent frames. */
     public void maxFrameBytes(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }
 
     /**
-     * Takes all of {@code in}.
+     * Consumes all readable bytes, and passes each complete frame to the sink.
      *
-     * @throws MalformedFrameException if these bytes cannot be frames; nothing more may be read then
+     * @throws MalformedFrameException if the bytes are not valid frames; the assembler is then unusable
      */
     public void read(ByteBuf in, Sink sink) {
         while (in.isReadable()) {
@@ -93,7 +93,7 @@ public final class FrameAssembler {
         return true;
     }
 
-    /** Whether it begins as handshakes of TLS do, or their ends. */
+    /** Returns whether the stream starts with a TLS handshake or alert record. */
     private boolean isTls() {
         int begin = intAt(0) >>> 16;
         return begin == 0x1603 || begin == 0x1503;

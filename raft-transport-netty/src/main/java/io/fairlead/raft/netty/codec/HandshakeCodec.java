@@ -9,8 +9,8 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** Puts the two messages of the handshake into frames, and takes them out. */
-@SuppressWarnings("EnumOrdinal") // The order of these enums is part of the wire format; a test holds it.
+/** Encodes and decodes the handshake request and response. */
+@SuppressWarnings("EnumOrdinal") // The enum ordinals are part of the wire format; a test pins them.
 public final class HandshakeCodec {
     private static final Shape HELLO =
             new Shape(VARINT, VARINT, VARINT, FIXED64, FIXED64, FIXED64, FIXED64, VARINT, BYTES);
@@ -59,7 +59,7 @@ public final class HandshakeCodec {
     }
 
     /**
-     * Reads the first frame of a member that dialled.
+     * Decodes the handshake request, which is the first frame of an inbound connection.
      *
      * @throws MalformedFrameException if it is not a {@link Hello}
      */
@@ -78,7 +78,7 @@ public final class HandshakeCodec {
     }
 
     /**
-     * Reads the answer.
+     * Decodes the handshake response.
      *
      * @throws MalformedFrameException if it is not a {@link HelloReply}
      */

@@ -1,18 +1,18 @@
 package io.fairlead.raft.netty.codec;
 
-/** Why a connection is refused. The order is part of the wire format; add at the end. */
+/** The reason for rejecting a connection. The ordinals are part of the wire format, so add new constants at the end. */
 public enum HandshakeRefusal {
-    /** Not refused. */
+    /** The connection is accepted. */
     NONE,
-    /** No protocol version is spoken by both. */
+    /** The members have no protocol version in common. */
     VERSION,
     /** The members belong to different clusters. */
     WRONG_CLUSTER,
-    /** The receiver is not the member that the sender meant. */
+    /** The receiver is not the member that the sender intended to reach. */
     WRONG_MEMBER,
-    /** The sender claims to be the receiver, or nobody. */
+    /** The sender's ID is 0 or equals the receiver's, or the requested lane does not exist. */
     BAD_SENDER,
-    /** The receiver was told not to admit this member or this incarnation of it. */
+    /** The receiver's {@code PeerCheck} rejected this member or its incarnation. */
     NOT_ADMITTED,
     /** A reason that only a newer version knows. */
     OTHER

@@ -1,17 +1,17 @@
 package io.fairlead.raft.netty.codec;
 
 /**
- * What a member says when it has dialled another.
+ * The handshake request that a member sends after connecting to a peer.
  *
- * @param minVersion the oldest protocol version it speaks
- * @param maxVersion the newest protocol version it speaks
- * @param features what it can do beyond its version, one bit each
- * @param clusterId the cluster it belongs to
- * @param memberId who it is
- * @param incarnation what it drew when its disk was formatted; 0 while it does not know
- * @param receiverId whom it takes the receiver for
- * @param lane number of the lane that the connection is for
- * @param address where it can be dialled; empty if it cannot tell
+ * @param minVersion the oldest protocol version that the sender supports
+ * @param maxVersion the newest protocol version that the sender supports
+ * @param features a bit set of the sender's optional features
+ * @param clusterId the sender's cluster ID
+ * @param memberId the sender's member ID
+ * @param incarnation the random number chosen when the sender's data directory was formatted, or 0 if unknown
+ * @param receiverId the ID of the member that the sender expects to reach
+ * @param lane the number of the connection's lane
+ * @param address the sender's advertised address, or empty if it has none
  */
 public record Hello(
         int minVersion,

@@ -1,16 +1,16 @@
 package io.fairlead.raft.netty.codec;
 
 /**
- * The answer to {@link Hello}.
+ * The response to a {@link Hello} handshake request.
  *
- * @param refusal {@link HandshakeRefusal#NONE} if the connection may be used
- * @param reason the refusal in words
- * @param version the protocol version to be used; 0 if refused
- * @param features what the receiver can do beyond this version
- * @param clusterId the receiver's cluster
- * @param memberId who the receiver is
- * @param incarnation the receiver's incarnation; 0 while it does not know
- * @param maxFrameBytes the largest frame body it takes
+ * @param refusal {@link HandshakeRefusal#NONE} if the connection is accepted
+ * @param reason a description of the rejection
+ * @param version the negotiated protocol version, or 0 if the connection is rejected
+ * @param features a bit set of the responder's optional features
+ * @param clusterId the responder's cluster ID
+ * @param memberId the responder's member ID
+ * @param incarnation the responder's incarnation, or 0 if unknown
+ * @param maxFrameBytes the largest frame body that the responder accepts
  */
 public record HelloReply(
         HandshakeRefusal refusal,

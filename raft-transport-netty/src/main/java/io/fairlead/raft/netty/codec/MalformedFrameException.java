@@ -1,6 +1,8 @@
 package io.fairlead.raft.netty.codec;
 
-/** What a peer sent is not what the protocol allows; the connection can only be closed. Has no stack trace. */
+/**
+ * Thrown when a peer violates the wire protocol; the connection must then be closed. The exception has no stack trace.
+ */
 public final class MalformedFrameException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +17,7 @@ public final class MalformedFrameException extends RuntimeException {
         this.oversized = oversized;
     }
 
-    /** Tells if the only fault of the frame is its size. */
+    /** Returns whether the frame was rejected because it exceeds the size limit. */
     public boolean isOversized() {
         return oversized;
     }

@@ -42,13 +42,13 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes messages out of frames, and is the gateway at which they are checked: what it returns is well formed, its
- * entries are intact and follow each other, and whoever gets it need not look again.
+ * Decodes and validates messages. A returned message is well formed, and its log entries are intact and consecutive, so
+ * callers need not check them again.
  *
- * <p>Entries and snapshot bytes in the result are views of the frame's array. Sender and receiver of every message are
- * those of the handshake, so no member can speak for another.
+ * <p>Entries and snapshot data in the result share the frame's array. The sender and receiver IDs come from the
+ * handshake, so a message cannot claim to be from another member.
  *
- * <p><b>Threads:</b> one at a time.
+ * <p><b>Threads:</b> not thread-safe.
  */
 public final class MessageDecoder {
     private static final Refusal[] REFUSALS = Refusal.values();
@@ -95,13 +95,13 @@ public final class MessageDecoder {
     private final Payload payload = new Payload();
     private long group;
 
-    /** For the frames that member {@code from} sends to member {@code to}. */
+    /** Creates a decoder for the frames that member {@code from} sends to member {@code to}. */
     public MessageDecoder(long from, long to) {
         this.from = from;
         this.to = to;
     }
 
-    /** The group that the message decoded last belongs to. */
+    /** Returns the group ID of the most recently decoded message. */
     public long group() {
         return group;
     }
@@ -109,8 +109,8 @@ public final class MessageDecoder {
     /**
      * Decodes one frame.
      *
-     * @return the message; null if this version does not know its type or one of its enum values
-     * @throws MalformedFrameException if the frame is damaged or not possible
+     * @return the message, or null if this version does not know its type or one of its enum values
+     * @throws MalformedFrameException if the frame is corrupt or invalid
      */
     public @Nullable RaftMessage decode(Frame frame) {
         int type = in.read(frame.array(), frame.offset(), frame.end(), FRAME);
@@ -203,7 +203,7 @@ public final class MessageDecoder {
                 from, to, in.number(1), in.number(2), in.number(3), in.number(4), STANDINGS[in.count(5)], in.bool(6));
     }
 
-    /** A part that this version does not know is passed over. */
+    /** Decodes a bundle of heartbeats, skipping parts that this version does not know. */
     private HeartbeatBundle heartbeatBundle(Frame frame) {
         byte[] array = frame.array();
         long life = in.number(1);

@@ -31,16 +31,18 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Puts messages into frames. Entries and snapshot bytes are copied once, from where they are into the outgoing buffer.
+ * Encodes messages into frames. Entries and snapshot data are copied only once, directly into the outbound buffer.
  *
- * <p><b>Threads:</b> one at a time; keeps a scratch array between calls.
+ * <p><b>Threads:</b> not thread-safe, because calls share a scratch array.
  */
-@SuppressWarnings("EnumOrdinal") // The order of these enums is part of the wire format; a test holds it.
+@SuppressWarnings("EnumOrdinal") // The enum ordinals are part of the wire format; a test pins them.
 public final class MessageEncoder {
     private final BackwardWriter fields = new BackwardWriter();
     private final CRC32C crc = new CRC32C();
 
-    /** What the frame carries behind {@link #fields}; one of the two, or none. */
+    /**
+     * The payload that follows {@link #fields} in the frame is either these entries or {@link #data}, if there is one.
+     */
     private List<Entry> entries = List.of();
 
     private ByteBuffer data = ByteBuffer.allocate(0);
@@ -50,8 +52,8 @@ public final class MessageEncoder {
     /**
      * Appends one frame to {@code out}.
      *
-     * @param maxFrameBytes the largest body that the receiver takes
-     * @return whether the frame was written; false, and nothing written, if its body is too large
+     * @param maxFrameBytes the largest body that the receiver accepts
+     * @return false if the body is too large, in which case nothing is written
      */
     public boolean encode(long group, RaftMessage message, int maxFrameBytes, ByteBuf out) {
         fields.clear();
@@ -96,7 +98,10 @@ public final class MessageEncoder {
         }
     }
 
-    /** Writes the fields of {@code message}, highest number first, and returns which message of the frame it is. */
+    /**
+     * Writes the fields of {@code message} in descending order, and returns the frame's field number for this message
+     * type.
+     */
     private int writeMessage(RaftMessage message) {
         if (message instanceof AppendEntries append) {
             entriesField(8, 7, append.entries(), true);

@@ -9,11 +9,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The bytes at the end of a frame that are handed on as they are: entries, or a part of a snapshot. */
+/** Extracts and validates the payload at the end of a frame: log entries or opaque data such as a snapshot chunk. */
 final class Payload {
     private final CRC32C crc = new CRC32C();
 
-    /** Checks the fields of a frame, which are all of it but a payload that has checksums of its own. */
+    /**
+     * Verifies the frame's checksum. It excludes the last {@code payloadLength} bytes, which have their own checksums.
+     */
     void verifyFields(Frame frame, int payloadLength) {
         crc.reset();
         crc.update(frame.array(), frame.offset(), frame.length() - payloadLength);
@@ -23,10 +25,10 @@ final class Payload {
     }
 
     /**
-     * The entries between {@code start} and the frame's end.
+     * Decodes the entries between {@code start} and the end of the frame.
      *
-     * @throws MalformedFrameException if they are not whole, or not as many as were announced, or the field is not the
-     *     frame's last
+     * @throws MalformedFrameException if an entry is corrupt, the count is wrong, or the entries are not the frame's
+     *     last field
      */
     List<Entry> entries(Frame frame, int start, int length, int count) {
         if (length == 0 && count == 0) {
@@ -65,7 +67,10 @@ final class Payload {
         return entry;
     }
 
-    /** Checks that entries follow {@code prev} and each other, and that their terms never fall and are not the future. */
+    /**
+     * Checks that the entries have consecutive indexes after {@code prev}, and that their terms neither decrease nor
+     * exceed the leader's term. Appending other entries would break the Log Matching property (Raft paper, §5.3).
+     */
     static void requireSuccessors(EntryId prev, long term, List<Entry> entries) {
         long index = prev.index();
         long lastTerm = prev.term();
@@ -84,7 +89,10 @@ final class Payload {
         }
     }
 
-    /** The bytes of a part of a snapshot. */
+    /**
+     * Returns a read-only buffer with an opaque payload, such as a snapshot chunk. The buffer stays valid after the
+     * next frame arrives.
+     */
     static ByteBuffer data(Frame frame, int start, int length) {
         if (length == 0) {
             return ByteBuffer.allocate(0).asReadOnlyBuffer();

@@ -1,8 +1,8 @@
 package io.fairlead.raft.netty.codec;
 
-/** Numbers of the wire format that both directions need. */
+/** Constants of the wire format that the encoder and the decoder share. */
 public final class Wire {
-    /** The first bytes that a member that dials sends, and the first that it gets: "FLRD". */
+    /** The first four bytes that each side of a connection sends: "FLRD" in ASCII. */
     public static final int MAGIC = 0x464C5244;
 
     /** The oldest protocol version that this code speaks. */
@@ -11,7 +11,7 @@ public final class Wire {
     /** The newest protocol version that this code speaks. */
     public static final int MAX_VERSION = 1;
 
-    /** Bytes of a frame before its body: length and checksum. */
+    /** The size of the frame header, which holds the length and the checksum. */
     public static final int HEADER_BYTES = 8;
 
     /** The largest body that a handshake frame may have. */
@@ -41,7 +41,7 @@ public final class Wire {
     static final int LEADER_QUESTION = 22;
     static final int LEADER_ANSWER = 23;
 
-    /** How many fields a frame has. */
+    /** The number of fields in the protobuf schema of a frame. */
     static final int FRAME_FIELDS = 23;
 
     static final int BUNDLE_PARTS = 2;

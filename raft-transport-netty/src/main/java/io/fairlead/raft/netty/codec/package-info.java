@@ -1,6 +1,6 @@
 /**
- * Frames and messages as bytes. Writes and reads the schema of {@code raft.proto} by hand, so that entries pass through
- * as the bytes they are. Objects of this package belong to the event loop of the connection that they serve.
+ * Encodes and decodes frames and messages. The codec for {@code raft.proto} is hand-written, so that log entries are
+ * not re-encoded. Each object in this package is confined to the event loop of its connection.
  */
 @NullMarked
 package io.fairlead.raft.netty.codec;

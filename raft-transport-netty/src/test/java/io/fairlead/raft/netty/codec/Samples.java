@@ -39,14 +39,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 
-/** Messages of every type, fixed and random, and a form in which they can be compared. */
+/** Creates fixed and random messages of every type, and formats them for comparison. */
 public final class Samples {
     public static final long FROM = 1;
     public static final long TO = 2;
 
     private Samples() {}
 
-    /** One message of each type, the same for ever. */
+    /** Returns one message of each type. The values must not change, because the golden frames depend on them. */
     public static List<RaftMessage> fixed() {
         EntryId last = new EntryId(7, 1234);
         return List.of(
@@ -81,7 +81,7 @@ public final class Samples {
                 new LeaderAnswer(FROM, TO, 0x1122334455667788L, Refusal.NOT_LEADER, true, bytes("why")));
     }
 
-    /** A message of any type, with small, huge and default values mixed. */
+    /** Returns a message of a random type, with a mix of small, large and default values. */
     public static RaftMessage random(Random random) {
         long term = positive(random);
         EntryId id = new EntryId(positive(random), positive(random));
@@ -216,7 +216,7 @@ public final class Samples {
         return proposals;
     }
 
-    /** Entries behind {@code prevIndex}, one per term. */
+    /** Returns consecutive entries after {@code prevIndex}, one for each given term. */
     public static List<Entry> entries(long prevIndex, long... terms) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < terms.length; i++) {
@@ -226,7 +226,7 @@ public final class Samples {
         return entries;
     }
 
-    /** A command without a place in the log. */
+    /** Returns a command entry that has no term or index yet. */
     public static Entry proposal(long source, long sequence, String payload) {
         return Entry.proposal(EntryKind.COMMAND, source, sequence, bytes(payload));
     }
@@ -254,7 +254,7 @@ public final class Samples {
         };
     }
 
-    /** All that a message says, as text: equal texts, equal messages. */
+    /** Formats all contents of a message, so that two messages are equal if their texts are. */
     public static String textOf(RaftMessage message) {
         if (message instanceof AppendEntries append) {
             return message + hex(append.entries());

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The hand-written code against classes generated from {@code raft.proto}. */
+/** Compares the hand-written codec with the classes generated from {@code raft.proto}. */
 @SuppressWarnings("EnumOrdinal")
 class SchemaTest {
     static LongStream seeds() {
@@ -49,7 +49,7 @@ class SchemaTest {
                     .isEqualTo(message.getClass().getSimpleName().toUpperCase(Locale.ROOT));
             assertThat(frame.getUnknownFields().asMap()).isEmpty();
         }
-        assertThat(seen).hasSize(MessageCase.values().length - 1); // all but "not set"
+        assertThat(seen).hasSize(MessageCase.values().length - 1); // All cases except MESSAGE_NOT_SET.
 
         assertThat(parse(Samples.fixed().get(0)).toString())
                 .contains("term: 7", "prev_term: 6", "prev_index: 40", "leader_commit: 39", "sent_at_nanos: -5");
@@ -61,7 +61,7 @@ class SchemaTest {
     void enums_have_the_numbers_of_the_schema() {
         assertSame(io.fairlead.raft.message.Refusal.values(), io.fairlead.raft.netty.proto.Refusal.values());
         assertSame(InstallSnapshotReply.Status.values(), SnapshotStatus.values());
-        assertThat(io.fairlead.raft.netty.proto.HandshakeRefusal.values().length - 1) // without "unrecognized"
+        assertThat(io.fairlead.raft.netty.proto.HandshakeRefusal.values().length - 1) // Excludes UNRECOGNIZED.
                 .isEqualTo(HandshakeRefusal.OTHER.ordinal());
         for (HandshakeRefusal refusal : HandshakeRefusal.values()) {
             if (refusal != HandshakeRefusal.OTHER && refusal != HandshakeRefusal.NONE) {
