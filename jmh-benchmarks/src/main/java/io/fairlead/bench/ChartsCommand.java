@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench charts}. */
+/** Implements {@code bench charts}, which draws a chart for each result file. */
 @Command(
         name = "charts",
         sortOptions = false,
@@ -27,7 +27,7 @@ final class ChartsCommand implements Callable<Integer> {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.json$", ".svg");
             Path chart = file.resolveSibling(name);
             Files.writeString(chart, ResultCharts.draw(Json.parseObject(Files.readString(file))));
-            System.out.println("drew " + chart);
+            System.out.println("created " + chart);
         }
         return 0;
     }

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads {@code 500ms}, {@code 30s}, {@code 2m}. */
+/** Parses durations such as {@code 500ms}, {@code 30s} and {@code 2m}. */
 final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern TOO_LARGE = Pattern.compile("(?<![\\d.,])\\d{10}");
 

@@ -4,14 +4,14 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads where servers are. */
+/** Parses lists of server addresses. */
 final class Endpoints {
     private Endpoints() {}
 
     /**
-     * Reads {@code 127.0.0.1:2379,http://127.0.0.1:2380}.
+     * Parses a list such as {@code 127.0.0.1:2379,http://127.0.0.1:2380}.
      *
-     * @throws IllegalArgumentException saying which part is wrong
+     * @throws IllegalArgumentException if an address is invalid
      */
     static List<InetSocketAddress> parse(String text) {
         List<InetSocketAddress> endpoints = new ArrayList<>();

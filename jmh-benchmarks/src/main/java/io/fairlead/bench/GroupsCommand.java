@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code bench groups}: what many groups of three members in one JVM cost, at rest above all. */
+/** Implements {@code bench groups}, which measures the cost of many mostly idle three-member Raft groups in one JVM. */
 @Command(
         name = "groups",
         mixinStandardHelpOptions = true,
@@ -48,12 +48,12 @@ final class GroupsCommand implements Callable<Integer> {
         double before = heapMib();
         long begun = System.nanoTime();
         try (ManyGroups cluster = new ManyGroups(groups, !awake, directory)) {
-            say(out, "%d groups of three members, %s", groups, awake ? "always awake" : "quiet when idle");
-            say(out, "opened: %.1f s", secondsSince(begun));
+            say(out, "%d groups of three members, %s", groups, awake ? "quiescence disabled" : "quiescence enabled");
+            say(out, "time to open all groups: %.1f s", secondsSince(begun));
             begun = System.nanoTime();
             cluster.writeInEach(0);
-            say(out, "elected, one write in each: %.1f s", secondsSince(begun));
-            TimeUnit.SECONDS.sleep(10); // Long enough to go quiet, and for the JIT to be done.
+            say(out, "time to elect leaders and write to each group: %.1f s", secondsSince(begun));
+            TimeUnit.SECONDS.sleep(10); // Wait for the groups to quiesce and for JIT compilation to finish.
             double heap = heapMib() - before;
             say(out, "threads: %d", Thread.activeCount());
             say(out, "heap: %.1f MiB, %.1f KiB per member of a group", heap, heap * 1024 / groups / 3);
@@ -61,11 +61,11 @@ final class GroupsCommand implements Callable<Integer> {
             long from = System.nanoTime();
             TimeUnit.SECONDS.sleep(seconds);
             double share = 100.0 * (cpuNanos() - cpu) / (System.nanoTime() - from);
-            say(out, "CPU at rest, all three nodes: %.2f %% of a core over %d s", share, seconds);
+            say(out, "idle CPU, all three nodes: %.2f %% of a core over %d s", share, seconds);
             long silent = System.nanoTime();
             cluster.silence(0);
             cluster.writeInEach(1);
-            say(out, "a node fell silent; one write in each after %.1f s", secondsSince(silent));
+            say(out, "time to write to each group after a node became unreachable: %.1f s", secondsSince(silent));
         }
         return 0;
     }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench load}. */
+/** Implements {@code bench load}, which generates load on running servers. */
 @Command(
         name = "load",
         sortOptions = false,
@@ -123,7 +123,7 @@ final class LoadCommand implements Callable<Integer> {
                     .since(before.get(i))
                     .forEach((stage, times) -> System.out.printf(
                             Locale.ROOT,
-                            "    %-10s mean %,8.0f us, half up to %,8.0f us, 99%% up to %,8.0f us, %,.0f timed%n",
+                            "    %-10s mean %,8.0f us, p50 <= %,8.0f us, p99 <= %,8.0f us, %,.0f samples%n",
                             stage,
                             times.meanMicros(),
                             times.boundMicros(0.5),

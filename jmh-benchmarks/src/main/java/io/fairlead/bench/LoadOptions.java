@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The options that shape a load. */
+/** The command-line options that define a workload. */
 final class LoadOptions {
     @Option(
             names = "--mix",
@@ -111,7 +111,7 @@ final class LoadOptions {
     @Option(names = "--seed", defaultValue = "1", description = "Random seed (default: ${DEFAULT-VALUE}).")
     private long seed;
 
-    /** The plan for one kind of load, an {@link Operation} or {@code mixed}. */
+    /** Builds the load plan for {@code kind}, which is the name of an {@link Operation} or {@code mixed}. */
     LoadPlan plan(String kind, List<Long> pids) {
         Mix chosen = kind.equals("mixed") ? Mix.parse(mix) : Mix.only(Operation.of(kind));
         Workload workload = new Workload(chosen, keyBytes, valueBytes, keySpace, sequential, seed);

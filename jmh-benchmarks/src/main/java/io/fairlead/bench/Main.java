@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code bench}: measures Fairlead and its peers. */
+/** The {@code bench} command, which benchmarks Fairlead and comparable products. */
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
@@ -30,7 +30,10 @@ import picocli.CommandLine.Command;
 public final class Main {
     private Main() {}
 
-    /** Runs a subcommand; exits with 0, with 2 if the command line is wrong, with 3 if there were errors. */
+    /**
+     * Runs a subcommand. The exit code is 0 on success, 1 if the run failed, 2 for invalid arguments, and 3 if some
+     * requests failed.
+     */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }

@@ -1,7 +1,7 @@
 /**
- * Benchmarks, each of which answers a written question, and the load generator.
+ * The microbenchmarks, the load generator and the {@code bench} command.
  *
- * <p>Benchmarks run on JMH's threads.
+ * <p>Microbenchmarks run on JMH's threads.
  */
 @NullMarked
 package io.fairlead.bench;

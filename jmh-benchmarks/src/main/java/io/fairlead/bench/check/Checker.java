@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What does it cost to judge a call of a history? 10,000 calls on 20 keys, one in fifty without an answer, of so many
- * clients at a time; every call takes effect at a random moment between its beginning and its end.
+ * Measures the time per operation to check a history for linearizability. The history has 10,000 operations on 20 keys,
+ * of which 2% have an unknown outcome. Each operation takes effect at a random time between its start and end.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -38,7 +38,7 @@ public class Checker {
     private static final int LONGEST = 1_000;
     private static final int UNANSWERED = 50;
 
-    /** How many call at the same time. */
+    /** The number of concurrent clients. */
     @Param({"4", "16"})
     public int clients;
 
@@ -46,10 +46,10 @@ public class Checker {
             new LinearizabilityChecker<>(new KvModel());
     private List<Operation<KvModel.Input, KvModel.Output>> history = List.of();
 
-    /** A call that was begun, and when it takes effect. */
+    /** An operation with its start time, linearization point and end time. */
     private record Call(long client, KvModel.Input input, long begun, long effect, long end) {}
 
-    /** Makes the history, the same in every run. */
+    /** Generates the history, which is the same in every run. */
     @Setup
     public void makeHistory() {
         SplittableRandom random = new SplittableRandom(clients);
@@ -100,7 +100,7 @@ public class Checker {
         return takesEffect ? 1 : 0;
     }
 
-    /** Judges the history. */
+    /** Checks the history for linearizability. */
     @Benchmark
     @OperationsPerInvocation(CALLS)
     public Verdict judge() {

@@ -1,7 +1,7 @@
 /**
- * What judging a history costs.
+ * Benchmarks of the linearizability checker.
  *
- * <p>Threads are those of the benchmark.
+ * <p>All code runs on the benchmark's threads.
  */
 @NullMarked
 package io.fairlead.bench.check;

@@ -17,7 +17,7 @@ final class BlockingHttp implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
-    /** {@code headers} is empty, or lines that each end with CRLF. */
+    /** An HTTP request. {@code headers} is empty or consists of lines that each end with CRLF. */
     record Request(String method, String path, String body, String headers) {
         Request(String method, String path, String body) {
             this(method, path, body, "");

@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One thing to measure.
+ * One benchmark case of a product comparison.
  *
- * @param name its name in results
- * @param operation what clients do
- * @param clients requests under way
- * @param connections connections to the leader
- * @param warmUpOps requests before measuring; a twentieth for a product without a JIT. A JVM compiles some 650,000 puts long,
- *     and a million gets: what its compilers need is to be over by then, as it is after a minute of any service
- * @param ops requests measured, unless the time is over before; few enough that three members' syncs do not exhaust the disk's
- *     allowance. 0 for as many as the time allows
- * @param keys how many keys or leases there are, 0 for as many as the comparison has; if there are any, used in turn
- * @param rate requests per second, 0 for as many as the clients manage
- * @param anyMember whether connections are spread over all members, whatever the comparison does
- * @param audience who watches meanwhile
- * @param time how long it is measured at most
+ * @param name the name in the results
+ * @param operation the operation that clients perform
+ * @param clients the number of requests in flight
+ * @param connections the number of client connections
+ * @param warmUpOps the number of warm-up requests; a product without a JIT compiler gets 5% of them. JIT compilation
+ *     takes about 650,000 puts or 1,000,000 gets, and must finish before the measurement
+ * @param ops the maximum number of measured requests, low enough that three members do not exhaust the disk's I/O
+ *     quota; 0 for no limit
+ * @param keys the number of keys or leases, which are used in order; 0 for random keys from the comparison's key space
+ * @param rate the requests per second, or 0 for no limit
+ * @param anyMember whether connections are always spread over all members instead of going to the leader
+ * @param audience the watchers that run during the case
+ * @param time the maximum duration of the measurement
  */
 public record Case(
         String name,
@@ -43,7 +43,7 @@ public record Case(
 
     private static final Duration TIME = Duration.ofSeconds(10);
 
-    /** The cases of a comparison, in the order in which they run on a cluster. */
+    /** The default cases, in the order in which they run. */
     private static final List<Case> USUAL = List.of(
             new Case("get-fresh", Operation.GET, 100, 10, 1_000_000, 120_000),
             new Case("sget-fresh", Operation.SGET, 100, 10, 50_000, 120_000),
@@ -54,7 +54,7 @@ public record Case(
             new Case("get", Operation.GET, 100, 10, 300_000, 120_000),
             new Case("sget", Operation.SGET, 100, 10, 50_000, 120_000));
 
-    /** Cases that not every API has, and that run when they are asked for. */
+    /** The cases that run only on request, because not every API supports them. */
     private static final List<Case> FURTHER = List.of(
             new Case("put-cold", Operation.PUT, 100, 10, 0, Integer.MAX_VALUE),
             new Case("range", Operation.RANGE, 10, 10, 100_000, 20_000),
@@ -68,7 +68,8 @@ public record Case(
             renewals("heartbeat", 100, 100, 100_000, false).onKeys(10_000, 0),
             new Case("fetch", Operation.GET, 4, 4, 3_000, 5_000),
             new Case("create-100", Operation.CREATE, 100, 10, 150_000, 100_000),
-            renewals("renew-100", 100, 10, 3_000_000, true), // of which a follower sees one in forty
+            // A long warm-up, because a follower sees only 1 in 40 of these requests.
+            renewals("renew-100", 100, 10, 3_000_000, true),
             renewals("renew-100-leader", 100, 10, 200_000, false),
             renewals("renew-1000", 1000, 100, 200_000, true),
             renewals("renew-1000-leader", 1000, 100, 200_000, false),
@@ -112,65 +113,70 @@ public record Case(
         return new Case(name, operation, clients, connections, warmUpOps, ops, keys, rate, anyMember, watchers, time);
     }
 
-    /** The cases of a comparison that does not say which. */
+    /** Returns the cases that run if none are specified. */
     public static List<Case> usual() {
         return USUAL;
     }
 
-    /** Tells if it is about what members do first of all. */
+    /** Returns whether this case measures freshly started members, without a warm-up. */
     boolean isCold() {
         return warmUpOps == 0;
     }
 
-    /** What warms members up for a case with a rate, at which that would take minutes: the same from one client without a pause. */
+    /**
+     * Returns the warm-up for a rate-limited case. It uses one client without the limit, because warming up at the
+     * limited rate would take minutes.
+     */
     Case hurried() {
         return new Case(name, operation, 1, 1, warmUpOps, 1, keys, 0, anyMember, audience, time);
     }
 
-    /** Tells if this case needs leases or watches as etcd has them. */
+    /**
+     * Returns whether this case needs features that ZooKeeper lacks, such as etcd's leases, watches or transactions.
+     */
     boolean isEtcdOnly() {
         return (FURTHER.contains(this) && operation != Operation.CREATE) || operation == Operation.TXN;
     }
 
-    /** A quarter of this case, for members that it has warmed up. */
+    /** Returns a copy with 25% of the requests, for members that are already warmed up. */
     Case briefly() {
         return new Case(
                 name, operation, clients, connections, ops / 20, ops / 4, keys, rate, anyMember, audience, time);
     }
 
-    /** What comes before this case is measured. */
+    /** Returns a copy that runs only the warm-up. */
     Case warmUp() {
         return new Case(name, operation, clients, connections, warmUpOps, 1, keys, rate, anyMember, audience, time);
     }
 
-    /** One of some turns that take this case's time together, for members that it has warmed up. */
+    /** Returns a copy that runs for {@code 1/turns} of the duration, for members that are already warmed up. */
     Case oneOf(int turns) {
         Duration part = time.dividedBy(turns);
         return new Case(name, operation, clients, connections, ops / 20, 0, keys, rate, anyMember, audience, part);
     }
 
-    /** The same clients on so many times the connections, but each on one. */
+    /** Returns a copy with the number of connections multiplied by the given factor, up to one per client. */
     Case spread(int times) {
         int more = Math.min(clients, times * connections);
         return new Case(name, operation, clients, more, warmUpOps, ops, keys, rate, anyMember, audience, time);
     }
 
-    /** The same requests when nobody watches. */
+    /** Returns a copy without watchers. */
     Case unwatched() {
         return watchedBy(Audience.NONE);
     }
 
     /**
-     * The case with this name.
+     * Returns the case with the given name.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if there is no such case
      */
     public static Case of(String name) {
         List<Case> all = Stream.concat(USUAL.stream(), FURTHER.stream()).toList();
         return all.stream()
                 .filter(one -> one.name.equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown case '" + name + "', there are "
+                .orElseThrow(() -> new IllegalArgumentException("unknown case '" + name + "', expected one of "
                         + Arrays.toString(all.stream().map(Case::name).toArray())));
     }
 
@@ -202,10 +208,11 @@ public record Case(
         }
         return operation == Operation.RANGE
                 ? clients
-                : scaled(warmUpOps, scale / 20); // etcd counts each key behind a page
+                // Range requests are slow in etcd, which counts all keys after the returned page.
+                : scaled(warmUpOps, scale / 20);
     }
 
-    /** The plan that writes every key once. */
+    /** Returns a load plan that writes every key once. */
     static LoadPlan fillPlan(int valueBytes, long keySpace) {
         Workload workload = new Workload(Mix.only(Operation.PUT), KEY_BYTES, valueBytes, keySpace, true, 1);
         return new LoadPlan(workload, 10, 500, 0, false, 500, 1, 0, keySpace, Duration.ofMinutes(10), List.of(), false);

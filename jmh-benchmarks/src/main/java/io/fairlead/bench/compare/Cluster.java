@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The members of one group, all on this machine; gone with their data when closed. */
+/** A cluster of server processes on this machine. Closing it kills them and deletes their data. */
 final class Cluster implements AutoCloseable {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final long POLL_MILLIS = 20;
@@ -23,7 +23,7 @@ final class Cluster implements AutoCloseable {
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
 
-    /** Starts members and waits until one of them leads. */
+    /** Starts the members and waits for a leader. */
     Cluster(Product product, Path directory, int size) throws IOException, InterruptedException {
         this.product = product;
         this.directory = directory;
@@ -38,7 +38,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Waits for a leader and gives it. */
+    /** Waits for a leader and returns it. */
     Member awaitLeader() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         while (System.nanoTime() < deadline) {
@@ -49,10 +49,13 @@ final class Cluster implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        throw new IOException(product.name() + " has no leader; its last words: " + lastWords());
+        throw new IOException(product.name() + " has no leader; last log lines: " + lastWords());
     }
 
-    /** A linearizable read through the member: it has everything, so the next kill leaves a quorum. */
+    /**
+     * Waits until the member serves a linearizable read. It has then caught up, so killing another member leaves a
+     * working quorum.
+     */
     static void awaitLevel(Member member) throws IOException, InterruptedException {
         URI health = URI.create("http://" + member.client().getHostString() + ":"
                 + member.client().getPort() + "/health");
@@ -66,11 +69,11 @@ final class Cluster implements AutoCloseable {
                     return;
                 }
             } catch (IOException e) {
-                // Not listening yet.
+                // The member is not listening yet.
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        throw new IOException("a member does not become healthy: " + health);
+        throw new IOException("timed out waiting for a member to become healthy: " + health);
     }
 
     private String lastWords() throws IOException {

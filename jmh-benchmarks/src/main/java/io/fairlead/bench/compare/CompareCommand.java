@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bench compare}. */
+/** Implements {@code bench compare}, which runs the same load against Fairlead and other products. */
 @Command(
         name = "compare",
         sortOptions = false,
@@ -170,7 +170,7 @@ public final class CompareCommand implements Callable<Integer> {
         }
         if (products.stream().map(Product::name).distinct().count() < products.size()) {
             throw new IllegalArgumentException(
-                    "two peers have the same name: call the file of one otherwise, as etcd-3.7");
+                    "two peers have the same name: rename one executable, for example to etcd-3.7");
         }
         return products;
     }

@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Runs products in turn, round by round, so that a machine that changes its mind hits all of them. One that does so within minutes
- * takes more: all products run side by side, and each case is measured in short turns.
+ * Runs the products alternately over several rounds, so that changes in the machine's speed affect all of them. For
+ * machines whose speed varies within minutes, all clusters can run concurrently and receive load in short turns.
  */
 final class Comparison {
     private static final int WATCHED_TURNS = 7;
@@ -33,18 +33,18 @@ final class Comparison {
     private final Settings settings;
 
     /**
-     * What all products have in common.
+     * The settings that apply to all products.
      *
-     * @param scale multiplies the number of operations of every case
-     * @param anyMember whether connections are spread over all members rather than go to the leader
-     * @param turns in how many parts a case is measured; with more than one, all products run side by side
+     * @param scale the multiplier for the number of operations in each case
+     * @param anyMember whether connections are spread over all members instead of going to the leader
+     * @param turns the number of time slices per case; with more than one, all clusters run concurrently
      */
     record Settings(double scale, boolean anyMember, int turns) {}
 
     /**
-     * A product, and how large its group and its data are.
+     * A product with the cluster size and data size to measure it at.
      *
-     * @param spread how many connections it has for each that a case names
+     * @param spread the multiplier for each case's number of connections
      */
     record Contender(Product product, int members, int valueBytes, long keySpace, int spread) {
         Contender(Product product, int members, int valueBytes, long keySpace) {
@@ -87,7 +87,7 @@ final class Comparison {
         for (int round = 1; round <= rounds; round++) {
             for (List<Contender> heat : heats) {
                 if (!probe.awaitRecovery(RECOVERY_MILLIS)) {
-                    progress.println("the disk stays slow; what follows is marked as throttled");
+                    progress.println("the disk is still slow; the next results are marked as throttled");
                 }
                 progress.printf(
                         "round %d: %s%n",
@@ -171,7 +171,7 @@ final class Comparison {
         return parts.stream().map(Outcome::together).toList();
     }
 
-    /** Watchers are on all members, whoever writes where. */
+    /** Creates a load run. Watchers always connect to all members, even if writers connect only to the leader. */
     private LoadRun load(Product product, Cluster cluster, boolean anyMember) {
         return new LoadRun(
                 group,
@@ -192,8 +192,8 @@ final class Comparison {
     }
 
     /**
-     * What watchers cost is a difference, and smaller than that between one minute of a machine and the next. So the same requests
-     * take short turns with and without them.
+     * Measures the cost of watchers by alternating short runs with and without them. The cost is smaller than the
+     * machine's variation from minute to minute, so two long runs would not show it.
      */
     private Outcome measureWatched(Running one, Case test, int round) throws IOException, InterruptedException {
         run(one, test);

@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Medians and ratios, for people. */
+/** Prints a table of each product's median results and the ratios between products. */
 final class ComparisonTable {
     private static final String[][] COLUMNS = {
         {Outcome.OPS, "ops/s", "%,.0f"},
@@ -18,7 +18,11 @@ final class ComparisonTable {
     private final String subject;
     private final List<String> products;
 
-    /** @param subject whose ratios to the others are shown */
+    /**
+     * Creates a table.
+     *
+     * @param subject the product that is compared with each of the others
+     */
     ComparisonTable(Medians medians, String subject, List<String> products) {
         this.medians = medians;
         this.subject = subject;

@@ -1,18 +1,18 @@
 package io.fairlead.bench.compare;
 
 /**
- * How much a group has to bear.
+ * The size of a run with many watches and leases.
  *
- * @param watchers watches, each of a key of its own that nobody writes
- * @param leases leases, each with a key
- * @param expiring keys that expire together, once with a lease each and once under one lease
- * @param ttlSeconds how long those live; they have to be written within that time
- * @param rate writes per second while they expire, and while the store is compacted
- * @param warmUpOps writes before anything is measured
- * @param ops writes and renewals measured, each
+ * @param watchers the number of watches, each on its own key that is never written
+ * @param leases the number of leases, each with one key
+ * @param expiring the number of keys that expire together, first with one lease each and then with a shared lease
+ * @param ttlSeconds the TTL of the expiring keys, which must all be written within this time
+ * @param rate the writes per second during expiry and compaction
+ * @param warmUpOps the number of warm-up writes
+ * @param ops the number of measured writes, and of measured renewals
  */
 record Crowd(int watchers, long leases, int expiring, long ttlSeconds, double rate, long warmUpOps, long ops) {
-    /** Checks that there is something of everything. */
+    /** Checks that the counts, the TTL and the rate are positive. */
     Crowd {
         if (watchers < 1 || leases < 1 || expiring < 1 || ttlSeconds < 1 || !(rate > 0) || ops < 1) {
             throw new IllegalArgumentException("watchers, leases, expiring, ttl, rate and ops must be at least 1");

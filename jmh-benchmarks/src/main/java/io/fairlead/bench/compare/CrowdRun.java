@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Fills one group with leases and watches, and then measures what writes feel while many keys expire and while the store is
+ * Loads a cluster with leases and watches, then measures write latency while many keys expire and while the store is
  * compacted.
  */
 final class CrowdRun {
@@ -66,7 +66,7 @@ final class CrowdRun {
         return product.sessions(loops.channelType(), cluster.endpoints(), workload);
     }
 
-    /** Does it all, in some minutes. */
+    /** Runs all phases, which takes several minutes. */
     List<Outcome> run() throws IOException, InterruptedException {
         Workload written = workload(Operation.PUT, 0, WRITTEN_KEYS, Workload.Leases.LASTING, false);
         add("put-alone", load.run(plan(written, crowd.warmUpOps(), crowd.ops(), 0)));
@@ -78,9 +78,10 @@ final class CrowdRun {
             add("renew-crowd", load.run(plan(leased.with(Operation.RENEW, false), 0, crowd.ops(), 0)));
             long each = FIRST_EXPIRING;
             expire("expiry-each", written, each, new Workload.Leases(crowd.ttlSeconds(), 1));
-            long together = each + crowd.expiring() - each % crowd.expiring(); // One lease has whole rows of keys.
+            // Align the first key, so that all keys map to the same lease.
+            long together = each + crowd.expiring() - each % crowd.expiring();
             expire("expiry-one", written, together, new Workload.Leases(crowd.ttlSeconds(), crowd.expiring()));
-            // The first revisions are those of put-alone, which has written over all of them.
+            // The oldest revisions come from the put-alone phase, which has also overwritten them.
             long compacted = Math.min(COMPACTED, crowd.warmUpOps() + crowd.ops());
             disturb("compaction", written, () -> compact(leader -> Compaction.run(leader, compacted)));
             disturb("compaction-all", written, () -> compact(Compaction::run));
@@ -112,11 +113,11 @@ final class CrowdRun {
                 false);
     }
 
-    /** Does it once with every key, and has to succeed. */
+    /** Runs the workload's operation once for every key, and throws if any request fails. */
     private void all(Workload workload) throws IOException, InterruptedException {
         LoadResult result = load.run(plan(workload, 0, workload.keySpace(), 0));
         if (result.completed() < workload.keySpace() || result.recorder().errorCount() > 0) {
-            throw new IOException("%s did %,d of %,d, with errors %s; a longer --ttl may help"
+            throw new IOException("%s completed %,d of %,d requests, with errors %s; a longer --ttl may help"
                     .formatted(
                             workload.mix(),
                             result.completed(),
@@ -167,10 +168,12 @@ final class CrowdRun {
         return watchers;
     }
 
-    /** When something began and ended, by {@link System#nanoTime}. */
+    /** A time interval, in {@link System#nanoTime} values. */
     private record Span(long fromNanos, long toNanos) {}
 
-    /** Lets keys expire: all are renewed at once, and then no more. */
+    /**
+     * Measures writes during a mass expiry. All leases are renewed once at the same time, so that they expire together.
+     */
     private void expire(String name, Workload written, long first, Workload.Leases leases)
             throws IOException, InterruptedException {
         Workload keys = workload(Operation.ATTACH, first, crowd.expiring(), leases, true);
@@ -212,7 +215,9 @@ final class CrowdRun {
         return new Span(start, System.nanoTime());
     }
 
-    /** Writes at a steady rate until {@code disturbance} is over, and compares the writes before with those during it. */
+    /**
+     * Writes at a steady rate until the given task finishes, and reports the write latency before and during the task.
+     */
     private void disturb(String name, Workload written, Callable<Span> disturbance)
             throws IOException, InterruptedException {
         FutureTask<Span> task = new FutureTask<>(disturbance);

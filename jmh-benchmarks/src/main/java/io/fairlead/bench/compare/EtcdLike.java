@@ -24,11 +24,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** etcd, and what takes its flags and speaks its protocols. */
+/** A product that accepts etcd's flags and protocols: etcd itself or Fairlead. */
 final class EtcdLike implements Product {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
-    /** How far a port for TLS or for ZooKeeper is from the plain one. */
+    /** The offset from the plaintext client port to the TLS or ZooKeeper port. */
     private static final int SECOND_PORT = 50;
 
     private static final int FIRST_FURTHER_PORT = 25_090;
@@ -50,7 +50,7 @@ final class EtcdLike implements Product {
         this.firstPort = firstPort;
     }
 
-    /** etcd as packaged. */
+    /** Returns the etcd that is installed by the system package. */
     static EtcdLike etcd(List<String> moreFlags) {
         List<String> flags = new ArrayList<>(List.of("--log-level", "error", "--quota-backend-bytes", "8589934592"));
         flags.addAll(moreFlags);
@@ -63,7 +63,7 @@ final class EtcdLike implements Product {
                 Way.GRPC);
     }
 
-    /** Fairlead as built. */
+    /** Returns the Fairlead distribution in {@code home}. */
     static EtcdLike fairlead(Path home, List<String> moreFlags) {
         return new EtcdLike(
                 "fairlead",
@@ -75,9 +75,9 @@ final class EtcdLike implements Product {
     }
 
     /**
-     * The one of these two that is called so, or the etcd at a path.
+     * Returns the product for {@code fairlead}, {@code etcd} or the path of an etcd executable.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the name is unknown
      */
     static EtcdLike named(String name, Path home, List<String> moreFlags) {
         return switch (name) {
@@ -126,7 +126,7 @@ final class EtcdLike implements Product {
     @Override
     public void check() throws IOException {
         if (!Files.isExecutable(program)) {
-            throw new IOException("there is no " + program + "; " + hint);
+            throw new IOException("cannot find " + program + "; " + hint);
         }
     }
 
@@ -135,7 +135,7 @@ final class EtcdLike implements Product {
         return start(directory, number, size, "new");
     }
 
-    /** Adds a permanent learner to the members with lower numbers, and starts it. */
+    /** Adds a permanent learner to the cluster of members 0 to {@code number - 1}, and starts it. */
     Member addLearner(Member voter, Path directory, int number) throws IOException {
         String body = "{\"isLearner\":true,\"peerURLs\":[\"" + peerUrl(number) + "\"]}";
         int status =
@@ -185,18 +185,23 @@ final class EtcdLike implements Product {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(number)));
     }
 
-    /** The same for clients that come in another way. */
+    /** Returns a copy whose clients use the given protocol. */
     EtcdLike by(Way other) {
         return new EtcdLike(name, program, hint, moreFlags, firstPort, other);
     }
 
-    /** Another version of the same, which is called like its file. */
+    /** Returns a copy that runs another executable and is named after that file. */
     EtcdLike at(Path other) {
         return new EtcdLike(
-                other.toFile().getName(), other.toAbsolutePath(), "name a program", moreFlags, firstPort, way);
+                other.toFile().getName(),
+                other.toAbsolutePath(),
+                "specify the path of an executable",
+                moreFlags,
+                firstPort,
+                way);
     }
 
-    /** The same under a name of its own, on ports that are not those of a contender with another number. */
+    /** Returns a copy with its own name and port range, so that it can run concurrently with other products. */
     EtcdLike apart(String otherName, int number) {
         return new EtcdLike(otherName, program, hint, moreFlags, FIRST_FURTHER_PORT + 2 * SECOND_PORT * number, way);
     }
@@ -229,7 +234,7 @@ final class EtcdLike implements Product {
             Thread.currentThread().interrupt();
             return false;
         } catch (IOException e) {
-            return false; // It does not answer, or not yet with sense.
+            return false; // The member is unreachable or not ready yet.
         }
     }
 

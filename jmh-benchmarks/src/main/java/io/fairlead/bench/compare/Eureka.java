@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Spring Cloud's Eureka servers, which tell each other what they hear, later and in batches, and keep nothing on disk. */
+/** Spring Cloud's Eureka servers, which replicate asynchronously in batches and store nothing on disk. */
 final class Eureka implements Product {
     private static final int FIRST_PORT = 24_690;
 
@@ -36,18 +36,21 @@ final class Eureka implements Product {
 
     @Override
     public String describe() {
-        return "Eureka of Spring Cloud, as peers/eureka has it";
+        return "Spring Cloud Eureka, built from peers/eureka";
     }
 
     @Override
     public void check() throws IOException {
         if (!Files.exists(jar)) {
             throw new IOException(
-                    "there is no " + jar + "; build it with: ./mvnw -f jmh-benchmarks/peers/eureka package");
+                    "cannot find " + jar + "; build it with: ./mvnw -f jmh-benchmarks/peers/eureka package");
         }
     }
 
-    /** Eureka tells itself from its peers by the host alone, so each has an address of its own. */
+    /**
+     * Starts a server on its own loopback address, because Eureka distinguishes itself from its peers only by host
+     * name.
+     */
     @Override
     public Member start(Path directory, int number, int size) throws IOException {
         String all = IntStream.range(0, size)
@@ -77,7 +80,7 @@ final class Eureka implements Product {
         return "127.0.0." + (number + 1);
     }
 
-    /** Nobody leads: whoever answers will do. */
+    /** Returns whether the server responds, because Eureka has no leader. */
     @Override
     public boolean isLeader(Member member) {
         URI apps = URI.create("http://" + member.client().getHostString() + ":"
@@ -91,7 +94,7 @@ final class Eureka implements Product {
                             .statusCode()
                     == 200;
         } catch (IOException e) {
-            return false; // It does not listen yet.
+            return false; // The server is not listening yet.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bench failover}. */
+/** Implements {@code bench failover}, which measures how long writes are unavailable after the leader is killed. */
 @Command(
         name = "failover",
         sortOptions = false,
@@ -119,7 +119,10 @@ public final class FailoverCommand implements Callable<Integer> {
         }
     }
 
-    /** Kills the leader, waits for writes to go on, and starts it again. Returns the gap in milliseconds. */
+    /**
+     * Kills the leader, waits for writes to resume, and restarts the killed member. Returns the write outage in
+     * milliseconds.
+     */
     private double killLeader(Cluster cluster, Writers writers) throws IOException, InterruptedException {
         Member leader = cluster.awaitLeader();
         writers.reset();
@@ -137,7 +140,7 @@ public final class FailoverCommand implements Callable<Integer> {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (writers.successes() < goal) {
             if (System.nanoTime() > deadline) {
-                throw new IOException("no " + more + " writes within " + PATIENCE_SECONDS + " s");
+                throw new IOException("fewer than " + more + " writes succeeded within " + PATIENCE_SECONDS + " s");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -1,6 +1,8 @@
 package io.fairlead.bench.compare;
 
-/** The requests for a fleet of numbered instances, each with a zone and three metadata entries. */
+/**
+ * Builds the registry requests for a fleet of numbered service instances, each with a zone and three metadata entries.
+ */
 record Fleet(String prefix, int perService) {
     String service(int number) {
         return prefix + "-" + number / perService;
@@ -22,7 +24,7 @@ record Fleet(String prefix, int perService) {
         return "{\"version\":\"1." + number % 7 + ".0\",\"team\":\"team-" + number % 40 + "\",\"port\":\"8081\"}";
     }
 
-    /** The instances have no checks, so nothing connects to their addresses. */
+    /** Returns a registration request. The instance has no health check, so nothing connects to its address. */
     BlockingHttp.Request register(int number, int generation) {
         return new BlockingHttp.Request(
                 "PUT",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bench fleet}. */
+/** Implements {@code bench fleet}, which measures the registry with a large number of instances. */
 @Command(
         name = "fleet",
         sortOptions = false,

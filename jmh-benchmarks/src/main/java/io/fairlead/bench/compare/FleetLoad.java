@@ -12,9 +12,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What instances and their clients ask of the registry over HTTP, and the CPU time that it costs all members. */
+/** Sends registry heartbeats and lookups over HTTP, and measures their total CPU cost on all members. */
 final class FleetLoad {
-    /** Whoever wants to know the whole fleet. */
+    /** The queries whose cost grows with the number of registered instances. */
     static final List<Question> QUESTIONS = List.of(
             new Question("services", "/registry/v1/services", "application/json"),
             new Question("service-of-half", "/registry/v1/services/" + FleetLoad.LARGE, "application/json"),
@@ -27,7 +27,10 @@ final class FleetLoad {
     private static final int PER_SERVICE = 10;
     private static final int UNDER_WAY = 64;
 
-    /** Longer than a run, so that heartbeats may pause while something else is measured; a renewal costs the same. */
+    /**
+     * The TTL outlasts a run, so that heartbeats can pause during other measurements. It does not affect the cost of a
+     * heartbeat.
+     */
     private static final long TTL_SECONDS = 3600;
 
     private final Cluster cluster;
@@ -37,7 +40,7 @@ final class FleetLoad {
     private final AtomicInteger failures = new AtomicInteger();
     private double idleShare;
 
-    /** One kind of question, and how it is to be answered. */
+    /** A registry query and the media type that it accepts. */
     record Question(String name, String path, String accept) {}
 
     FleetLoad(Cluster cluster, int instances) {
@@ -56,7 +59,7 @@ final class FleetLoad {
         finish(room);
     }
 
-    /** Has instances say that they are there, as fast as they are answered. */
+    /** Sends warm-up heartbeats as fast as the cluster accepts them. */
     void warmUp(int heartbeats) throws IOException, InterruptedException {
         Semaphore room = new Semaphore(UNDER_WAY);
         for (int beat = 0; beat < heartbeats; beat++) {
@@ -65,7 +68,7 @@ final class FleetLoad {
         finish(room);
     }
 
-    /** Has all instances say that they are there, evenly spread. Returns how many cores that keeps busy. */
+    /** Sends evenly spaced heartbeats for all instances, and returns the members' CPU usage in cores. */
     double heartbeats(int rounds, Duration interval) throws IOException, InterruptedException {
         Semaphore room = new Semaphore(UNDER_WAY);
         long begun = System.nanoTime();
@@ -83,10 +86,10 @@ final class FleetLoad {
     }
 
     /**
-     * Asks one question again and again, with gzip as all clients of this kind do.
+     * Repeats a query, with gzip enabled as in real registry clients.
      *
-     * @param isChanging whether an instance changes before each question; what that costs is not counted
-     * @return microseconds of CPU time for an answer
+     * @param isChanging whether an instance is modified before each query; the cost of that write is excluded
+     * @return the CPU time per response in microseconds
      */
     double fetches(Question question, int count, boolean isChanging) throws IOException, InterruptedException {
         double micros = 0;
@@ -105,7 +108,7 @@ final class FleetLoad {
         return micros / count;
     }
 
-    /** Finds out what members use that are asked nothing, so that answers are not charged with it. */
+    /** Measures the members' idle CPU usage, which is subtracted from the cost of queries. */
     void rest(Duration time) throws IOException, InterruptedException {
         long begun = System.nanoTime();
         long before = cpuMicros();
@@ -117,7 +120,7 @@ final class FleetLoad {
         int status = http.send(request.build(), HttpResponse.BodyHandlers.discarding())
                 .statusCode();
         if (status != 200) {
-            throw new IOException("answered with " + status);
+            throw new IOException("request failed with HTTP status " + status);
         }
     }
 
@@ -147,7 +150,7 @@ final class FleetLoad {
     private void finish(Semaphore room) throws IOException, InterruptedException {
         room.acquire(UNDER_WAY);
         if (failures.get() > 0) {
-            throw new IOException(failures + " requests were not answered as they should be");
+            throw new IOException(failures + " requests failed");
         }
     }
 

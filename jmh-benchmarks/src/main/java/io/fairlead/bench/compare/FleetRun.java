@@ -16,7 +16,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
-/** Takes one cluster through the life of a large fleet, and reports a row for each step. */
+/**
+ * Runs a large fleet's registration, outage, deployment and restart on one cluster, and reports a row for each step.
+ */
 final class FleetRun {
     private static final int CLIENTS = 100;
     private static final int OUTAGE_CLIENTS = 1_000;
@@ -113,7 +115,7 @@ final class FleetRun {
                 any -> new BlockingHttp.Request("GET", "/eureka/apps", "", headers));
     }
 
-    /** Measures the heap of a follower, which pauses it, and then kills and restarts it. */
+    /** Measures a follower's live heap, which requires a GC pause, then kills and restarts the follower. */
     void restartFollower() throws IOException, InterruptedException {
         Member follower = follower();
         long heapBytes = JvmMemory.liveBytes(follower.pid());
@@ -130,7 +132,10 @@ final class FleetRun {
         awaitRegistry("restart after SIGKILL", follower);
     }
 
-    /** A member serves single instances while it loads the registry, and lists only afterwards. */
+    /**
+     * Reports two startup times: until the member serves a single instance, and until it has loaded the registry and
+     * serves lists.
+     */
     private void awaitRegistry(String name, Member started) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         started.awaitSuccess(fleet.get(instances - 1));
@@ -148,7 +153,7 @@ final class FleetRun {
         rows.accept(name, figures);
     }
 
-    /** Adds learners. The CPU time in their rows is still that of the voters. */
+    /** Adds learners and measures requests to them. The reported CPU time covers only the voters. */
     void addReaders(EtcdLike product, Path directory, int count) throws IOException, InterruptedException {
         int requests = Math.min(instances, 20_000);
         IntFunction<BlockingHttp.Request> lookups = number -> fleet.lookUp(number % 100 * (instances / 100));

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What is said of every group that a command starts: how large it is, from which build, and where its numbers go. */
+/** The options of all commands that start a cluster: its size, the Fairlead distribution and the result file. */
 final class GroupOptions {
     @Option(
             names = "--fairlead",
@@ -25,7 +25,10 @@ final class GroupOptions {
         return members;
     }
 
-    /** Where Fairlead's server is: what was asked for, or what the build made, seen from where {@code bin/bench} stands. */
+    /**
+     * Returns the directory of the Fairlead distribution. The default is the build output in the checkout that contains
+     * {@code bin/bench}.
+     */
     Path distribution() {
         if (fairlead != null) {
             return fairlead;
@@ -34,7 +37,7 @@ final class GroupOptions {
         return home.resolveSibling("kv-server").resolve("target").resolve("fairlead-kv-server");
     }
 
-    /** Writes {@code numbers} where they are wanted, if they are. */
+    /** Writes the results to the {@code --out} file, if one was specified. */
     void write(Map<String, Object> numbers) throws IOException {
         if (out != null) {
             ResultFiles.writeJson(out, numbers);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bench many}. */
+/** Implements {@code bench many}, which measures a cluster with many watches and leases. */
 @Command(
         name = "many",
         sortOptions = false,

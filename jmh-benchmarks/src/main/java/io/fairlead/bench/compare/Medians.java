@@ -2,16 +2,15 @@ package io.fairlead.bench.compare;
 
 import java.util.List;
 
-/** Medians over rounds. What ran on a throttled disk counts only if there is nothing else. */
+/** Computes medians across rounds. Rounds on a throttled disk are used only if there are no others. */
 public final class Medians {
     private final List<Outcome> outcomes;
 
-    /** Of these outcomes. */
     public Medians(List<Outcome> outcomes) {
         this.outcomes = List.copyOf(outcomes);
     }
 
-    /** The median of a number for a product in a case; not a number if it was not measured. */
+    /** Returns the median of a metric for a product and case, or NaN if it was not measured. */
     public double of(String product, String test, String name) {
         double[] values = usable(product, test).stream()
                 .mapToDouble(outcome -> outcome.value(name))
@@ -35,13 +34,13 @@ public final class Medians {
         return free.isEmpty() ? all : free;
     }
 
-    /** Tells if there are results, but all of them from a throttled disk. */
+    /** Returns whether there are results and all of them come from a throttled disk. */
     public boolean isThrottled(String product, String test) {
         List<Outcome> usable = usable(product, test);
         return !usable.isEmpty() && usable.stream().allMatch(Outcome::throttled);
     }
 
-    /** How many rounds count. */
+    /** Returns the number of rounds that contribute to the median. */
     public int rounds(String product, String test) {
         return usable(product, test).size();
     }

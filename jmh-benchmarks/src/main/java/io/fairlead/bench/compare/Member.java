@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** One server process of ours. */
+/** A server process that the benchmark has started. */
 final class Member {
     private final List<String> command;
     private final Map<String, String> environment;
@@ -19,8 +19,8 @@ final class Member {
     /**
      * Starts a server.
      *
-     * @param directory where its output goes; also its working directory
-     * @param client where clients reach it
+     * @param directory the working directory, which also receives the output
+     * @param client the address for client connections
      */
     Member(List<String> command, Map<String, String> environment, Path directory, InetSocketAddress client)
             throws IOException {
@@ -72,12 +72,12 @@ final class Member {
         return directory.resolve("gc.log");
     }
 
-    /** Where its output went, for messages. */
+    /** Returns the file that receives the process's output. */
     Path log() {
         return directory.resolve("output.log");
     }
 
-    /** As a power cut would: SIGKILL. */
+    /** Kills the process with SIGKILL, to simulate a crash. */
     void kill() {
         process.destroyForcibly();
         try {
@@ -87,12 +87,12 @@ final class Member {
         }
     }
 
-    /** Starts it again after it was killed or stopped. */
+    /** Restarts the process after it was killed or stopped. */
     void restart() throws IOException {
         process = launch();
     }
 
-    /** SIGTERM, and SIGKILL if that does not help. */
+    /** Stops the process with SIGTERM, or with SIGKILL after 10 seconds. */
     void stop() throws InterruptedException {
         process.destroy();
         if (!process.waitFor(10, TimeUnit.SECONDS)) {

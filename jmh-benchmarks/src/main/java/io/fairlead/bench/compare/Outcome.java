@@ -10,13 +10,13 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one product did in one case of one round.
+ * The result of one product in one case and round.
  *
- * @param product who
- * @param test which case
- * @param round in which round
- * @param values the numbers, by name
- * @param throttled whether the disk was being held back before or after
+ * @param product the product's name
+ * @param test the case's name
+ * @param round the round number
+ * @param values the metrics by name
+ * @param throttled whether the disk was throttled before or after the measurement
  */
 public record Outcome(String product, String test, int round, Map<String, Double> values, boolean throttled) {
     /** Successful operations in a second. */
@@ -70,8 +70,8 @@ public record Outcome(String product, String test, int round, Map<String, Double
     }
 
     /**
-     * Turns of the same length as one outcome. What is per operation is that of all operations, since flushes and collections fall
-     * into some turns only; a latency is that of the median turn.
+     * Merges measurements of equal duration. CPU costs are averaged over all operations, because flushes and garbage
+     * collections occur in only some measurements. Latency percentiles are medians.
      */
     static Outcome together(List<Outcome> turns) {
         Outcome last = turns.get(turns.size() - 1);
@@ -100,13 +100,13 @@ public record Outcome(String product, String test, int round, Map<String, Double
                 last.product, last.test, last.round, values, turns.stream().anyMatch(Outcome::throttled));
     }
 
-    /** The same with what the disk was capable of before and after. */
+    /** Returns a copy with the disk's sync rates before and after the measurement. */
     Outcome onDisk(double syncsBefore, double syncsAfter, boolean held) {
         return with(
                 Map.of("disk_syncs_per_second_before", syncsBefore, "disk_syncs_per_second_after", syncsAfter), held);
     }
 
-    /** The same with further values, or others. */
+    /** Returns a copy with the given metrics added or replaced. */
     Outcome with(Map<String, Double> more) {
         return with(more, throttled);
     }
@@ -118,8 +118,8 @@ public record Outcome(String product, String test, int round, Map<String, Double
     }
 
     /**
-     * The same per event that a watcher got: how many a second, how long from the writer to the watcher, and the CPU time
-     * without what the requests cost when nobody watches.
+     * Converts the metrics from per request to per delivered watch event: the event rate, the delay from writer to
+     * watcher, and the CPU time above that of a run without watchers.
      */
     Outcome perEvent(Outcome unwatched) {
         Map<String, Double> perEvent = new LinkedHashMap<>();
@@ -132,12 +132,12 @@ public record Outcome(String product, String test, int round, Map<String, Double
         return with(perEvent, throttled || unwatched.throttled);
     }
 
-    /** A number; not a number if there is none of this name. */
+    /** Returns a metric, or NaN if there is none with this name. */
     public double value(String name) {
         return values.getOrDefault(name, Double.NaN);
     }
 
-    /** What matters, in a line. */
+    /** Returns a one-line summary of the main metrics. */
     String describe() {
         return String.format(
                 Locale.ROOT,
@@ -149,16 +149,18 @@ public record Outcome(String product, String test, int round, Map<String, Double
                 text("%,.0f", value(P99)),
                 text("%,.0f", value(RSS)),
                 value(ERRORS),
-                values.containsKey(Turns.UNWATCHED_CPU) ? text("  unwatched %.1f us", value(Turns.UNWATCHED_CPU)) : "",
+                values.containsKey(Turns.UNWATCHED_CPU)
+                        ? text("  without watchers %.1f us", value(Turns.UNWATCHED_CPU))
+                        : "",
                 throttled ? "  throttled disk" : "");
     }
 
-    /** A number for people, a dash if there is none. */
+    /** Formats a number, or returns a dash for NaN. */
     static String text(String format, double value) {
         return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, format, value);
     }
 
-    /** All of it, for JSON. */
+    /** Returns all fields and metrics as a JSON object. */
     public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("product", product);

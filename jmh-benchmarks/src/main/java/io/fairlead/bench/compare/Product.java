@@ -8,47 +8,47 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A kind of server that can be compared. */
+/** A server product that can be benchmarked. */
 interface Product {
-    /** Its name in results. */
+    /** Returns the product's name in the results. */
     String name();
 
-    /** Version and settings that bear on speed, in words. */
+    /** Describes the product's version and the settings that affect performance. */
     String describe();
 
     /**
-     * Tells what is missing on this machine.
+     * Checks that the product is installed on this machine.
      *
-     * @throws IOException saying what to install or build
+     * @throws IOException if it is not; the message says what to install or build
      */
     void check() throws IOException;
 
     /**
-     * Starts a member of a group.
+     * Starts a cluster member.
      *
-     * @param directory where this member's data and output go
-     * @param number which member, from 0
-     * @param size how many there are
+     * @param directory the directory for the member's data and output
+     * @param number the member's zero-based number
+     * @param size the number of members
      */
     Member start(Path directory, int number, int size) throws IOException;
 
-    /** Does what a new group needs before there is load. */
+    /** Prepares a new cluster for load, for example by enabling authentication. */
     default void prepare(Member leader) throws IOException {}
 
-    /** Whether it takes etcd's transactions from anybody at its members' plain ports. */
+    /** Returns whether the plaintext client ports accept unauthenticated etcd transactions. */
     default boolean takesTransactions() {
         return false;
     }
 
-    /** Whether it is compiled while it runs, and so has to be warmed up at length. */
+    /** Returns whether the product uses a JIT compiler, and therefore needs a long warm-up. */
     default boolean hasJit() {
         return true;
     }
 
-    /** Tells if this member leads; false if it does not, or does not answer. */
+    /** Returns whether the member is the leader. Returns false if it does not respond. */
     boolean isLeader(Member member);
 
-    /** What speaks its protocol. */
+    /** Returns a factory for client sessions that use the product's protocol. */
     SessionFactory sessions(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload);
 }

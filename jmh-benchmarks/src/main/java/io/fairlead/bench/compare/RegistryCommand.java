@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bench registry}. */
+/** Implements {@code bench registry}, which measures the cost of heartbeats and lookups. */
 @Command(
         name = "registry",
         sortOptions = false,
@@ -91,7 +91,7 @@ public final class RegistryCommand implements Callable<Integer> {
                 double changed = load.fetches(question, Math.max(1, fetches / 4), true);
                 System.out.printf(
                         Locale.ROOT,
-                        "%-40s %6.2f ms of CPU, %6.2f if something has changed%n",
+                        "%-40s %6.2f ms of CPU, %6.2f ms after a registry change%n",
                         question.name(),
                         same / 1e3,
                         changed / 1e3);

@@ -27,9 +27,9 @@ final class RequestBurst {
     }
 
     /**
-     * Sends the requests with the numbers from {@code from} to {@code to}, and returns the figures.
+     * Sends the requests numbered {@code from} (inclusive) to {@code to} (exclusive), and returns the metrics.
      *
-     * @param targets the members to which the clients connect, in equal parts
+     * @param targets the members over which the clients are evenly distributed
      * @param measured the members whose CPU time is counted
      */
     static Map<String, Object> run(
@@ -92,7 +92,7 @@ final class RequestBurst {
                 }
             } catch (IOException e) {
                 failures.incrementAndGet();
-                next.incrementAndGet(); // Ends the run even if the member is gone.
+                next.incrementAndGet(); // Skip a request, so that the run ends even if the member is down.
             }
         }
     }

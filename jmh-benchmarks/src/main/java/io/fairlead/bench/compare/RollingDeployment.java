@@ -30,7 +30,10 @@ final class RollingDeployment {
         this.members = members;
     }
 
-    /** Returns the figures. The percentiles are of the time from a change until a subscriber has its event. */
+    /**
+     * Runs the deployment and returns its metrics. The percentiles describe the delay from a change until a subscriber
+     * receives the event.
+     */
     Map<String, Object> run() throws IOException, InterruptedException {
         var unused = RequestBurst.run(members, members, CLIENTS, 0, INSTANCES, number -> FLEET.register(number, 0));
         List<BlockingHttp> streams = new ArrayList<>();
@@ -46,7 +49,7 @@ final class RollingDeployment {
                 throw new IOException(subscribed.getCount() + " event streams have not started");
             }
             int services = INSTANCES / FLEET.perService();
-            // All services are deployed at the same time: a new instance registers, and an old one leaves.
+            // All services are deployed concurrently: a new instance registers, then an old one deregisters.
             Map<String, Object> figures = RequestBurst.run(members, members, CLIENTS, 0, 2 * INSTANCES, step -> {
                 int number = step / 2 % services * FLEET.perService() + step / 2 / services;
                 return step % 2 == 0 ? FLEET.register(number, 1) : FLEET.deregister(number);
@@ -79,7 +82,7 @@ final class RollingDeployment {
                         });
             });
         } catch (IOException e) {
-            // The run closes the streams. One that ends earlier leaves events missing.
+            // Expected when the run closes the stream. An earlier failure shows up as missing events.
         }
     }
 }

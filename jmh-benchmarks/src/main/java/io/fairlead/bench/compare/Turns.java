@@ -5,9 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** The same requests without and with watchers, again and again. The turn counts in which watchers made the median difference. */
+/**
+ * Collects pairs of measurements without and with watchers, and reports the pair with the median difference in CPU
+ * time.
+ */
 final class Turns {
-    /** The processor time of a request just before, when nobody watched. */
+    /** The name of the metric for the CPU time per request without watchers. */
     static final String UNWATCHED_CPU = "unwatched_" + Outcome.CPU;
 
     private final List<Turn> turns = new ArrayList<>();
@@ -22,13 +25,13 @@ final class Turns {
         turns.add(new Turn(unwatched, watched));
     }
 
-    /** What a request costs beside watchers, and without. */
+    /** Returns the cost per request, both with and without watchers. */
     Outcome perRequest() {
         Turn turn = median();
         return turn.watched.with(Map.of(UNWATCHED_CPU, turn.unwatched.value(Outcome.CPU)));
     }
 
-    /** What it costs to tell one watcher of one request. */
+    /** Returns the cost of delivering one event to one watcher. */
     Outcome perEvent() {
         return perRequest().perEvent(median().unwatched);
     }

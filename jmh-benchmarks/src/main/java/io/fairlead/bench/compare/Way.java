@@ -1,12 +1,12 @@
 package io.fairlead.bench.compare;
 
-/** How clients come in. A peer that speaks one protocol only is asked in that. */
+/** The protocol that clients use. Products with only one protocol ignore this setting. */
 enum Way {
-    /** etcd's API, as it is without further flags. */
+    /** The etcd gRPC API without TLS or authentication. */
     GRPC,
-    /** The same encrypted, between members too. */
+    /** The etcd gRPC API with TLS, which is also enabled between members. */
     TLS,
-    /** The same as a user with a role. */
+    /** The etcd gRPC API with authentication and role-based access control. */
     AUTH,
     /** etcd's API as JSON over HTTP/1.1. */
     GATEWAY,

@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients that write without a pause, one write at a time each, and the longest time in which none of them succeeded.
+ * Runs clients that write continuously, one write at a time each, and tracks the longest period without a successful
+ * write.
  *
- * <p><b>Threads:</b> the clients run on one event loop; the accessors may be called by any.
+ * <p><b>Threads:</b> the clients run on one event loop; any thread may call the accessors.
  */
 final class Writers {
     private static final long RETRY_MILLIS = 2;
@@ -28,7 +29,7 @@ final class Writers {
         this.loop = loop;
     }
 
-    /** One more client. */
+    /** Starts a client that writes through the given session. */
     void add(Session session) {
         loop.execute(() -> {
             sessions.add(session);
@@ -36,12 +37,12 @@ final class Writers {
         });
     }
 
-    /** How many writes have succeeded. */
+    /** Returns the number of successful writes. */
     long successes() {
         return successes;
     }
 
-    /** Begins to look for the longest gap anew. */
+    /** Restarts the measurement of the longest gap between successful writes. */
     void reset() {
         loop.submit(() -> {
                     lastSuccessNanos = System.nanoTime();
@@ -50,14 +51,14 @@ final class Writers {
                 .syncUninterruptibly();
     }
 
-    /** The longest time without a success since {@link #reset}, including one that lasts. */
+    /** Returns the longest period without a successful write since {@link #reset}, including an ongoing one. */
     long longestGapNanos() {
         return loop.submit(() -> Math.max(longestGapNanos, System.nanoTime() - lastSuccessNanos))
                 .syncUninterruptibly()
                 .getNow();
     }
 
-    /** Ends all clients. */
+    /** Stops all clients. */
     void stop() {
         loop.submit(() -> {
                     stopped = true;
@@ -66,7 +67,7 @@ final class Writers {
                 .syncUninterruptibly();
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // Written on the loop only.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the field.
     private void onSuccess() {
         long now = System.nanoTime();
         longestGapNanos = Math.max(longestGapNanos, now - lastSuccessNanos);
@@ -74,7 +75,7 @@ final class Writers {
         successes++;
     }
 
-    /** What one client has under way. */
+    /** A client's in-flight write. */
     private final class Write extends Call {
         private final Session session;
 
@@ -93,11 +94,11 @@ final class Writers {
         @Override
         public void onAnswer(boolean found) {
             onSuccess();
-            loop.execute(this::begin); // Not within the answer: a failing session would recurse.
+            loop.execute(this::begin); // Defer the next write, because a synchronous completion would recurse.
         }
 
         @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // Nothing to do when the loop ends first.
+        @SuppressWarnings("FutureReturnValueIgnored") // The retry is not needed if the event loop stops first.
         public void onError(String error) {
             loop.schedule(this::begin, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }

@@ -14,11 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** ZooKeeper as packaged, with forced syncs as by default. */
+/** ZooKeeper from the system package, with its default of syncing every write. */
 final class ZooKeeper implements Product {
     private static final Path JAR = Path.of("/usr/share/java/zookeeper.jar");
     private static final int FIRST_PORT = 24990;
-    private static final String HEAP = "-Xmx1000m"; // What its own script sets.
+    private static final String HEAP = "-Xmx1000m"; // The default of ZooKeeper's start script.
 
     @Override
     public String name() {
@@ -41,7 +41,7 @@ final class ZooKeeper implements Product {
     @Override
     public void check() throws IOException {
         if (!Files.isReadable(JAR)) {
-            throw new IOException("there is no " + JAR + "; install it with: apt-get install zookeeper");
+            throw new IOException("cannot find " + JAR + "; install it with: apt-get install zookeeper");
         }
     }
 
@@ -84,7 +84,7 @@ final class ZooKeeper implements Product {
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             return answer.contains("Mode: leader") || answer.contains("Mode: standalone");
         } catch (IOException e) {
-            return false; // It does not answer.
+            return false; // The server does not respond.
         }
     }
 

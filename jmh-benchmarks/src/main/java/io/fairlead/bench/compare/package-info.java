@@ -1,7 +1,7 @@
 /**
- * Runs Fairlead and its peers in turn under the same load, on the same disk.
+ * Runs Fairlead and other products in turn, with the same load and on the same disk.
  *
- * <p>Everything here belongs to the thread that runs the command.
+ * <p>Classes are confined to the command's thread, unless they say otherwise.
  */
 @NullMarked
 package io.fairlead.bench.compare;

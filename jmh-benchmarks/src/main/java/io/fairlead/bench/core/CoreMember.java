@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * A core whose disk and state machine are done at once: what it sends goes into a queue, what it writes and applies is
- * reported in the next step.
+ * Drives a consensus core with an instant disk and state machine. Sent messages go into a queue; writes and applies are
+ * reported as complete in the next step.
  */
 final class CoreMember implements Outbox {
     private static final long MILLISECOND = 1_000_000;
@@ -64,12 +64,12 @@ final class CoreMember implements Outbox {
         return server;
     }
 
-    /** The last entry that was applied. */
+    /** Returns the index of the last applied entry. */
     long applied() {
         return applied;
     }
 
-    /** Ends a step, and goes on while the disk or the state machine has something to report. */
+    /** Flushes the core's outputs, and reports completed writes and applies until none are left. */
     void finish(long now) {
         server.flush(now);
         while (reportedWritten < written || reportedApplied < applied) {

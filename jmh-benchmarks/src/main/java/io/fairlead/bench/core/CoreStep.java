@@ -25,11 +25,11 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What does the core cost per commit, on all three members together? Proposals go in at the leader, messages are handed
- * over in memory, every write is durable and every entry applied at once; a commit counts when all three have applied it.
+ * Measures the consensus core's total cost per commit on three members. Messages are passed in memory, and writes and
+ * applies complete instantly. A commit is counted when all members have applied it.
  *
- * <p>{@link #entry} is the part that is not the core's: making the entry. The difference in {@code -prof gc} is what
- * the core allocates per entry.
+ * <p>{@link #entry} is the baseline cost of creating an entry. With {@code -prof gc}, the difference from it is the
+ * core's allocation per entry.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -48,7 +48,7 @@ public class CoreStep {
     private long now = 1;
     private long sequence;
 
-    /** Makes three members, of which the first is elected. */
+    /** Creates three members and elects the first one. */
     @Setup(Level.Trial)
     public void elect() {
         Configuration configuration =
@@ -99,26 +99,26 @@ public class CoreStep {
         return Entry.proposal(EntryKind.COMMAND, SOURCE, ++sequence, command);
     }
 
-    /** Making an entry and giving it its place, which is no work of the core. */
+    /** Measures the baseline: creating an entry and assigning its term and index. */
     @Benchmark
     public Entry entry() {
         return newEntry().stamp(1, ++now);
     }
 
-    /** One proposal a step. */
+    /** Commits one proposal per step. */
     @Benchmark
     public long one() {
         return commit(1);
     }
 
-    /** 64 proposals a step. */
+    /** Commits 64 proposals per step. */
     @Benchmark
     @OperationsPerInvocation(MANY)
     public long many() {
         return commit(MANY);
     }
 
-    /** 1024 proposals a step. */
+    /** Commits 1,024 proposals per step. */
     @Benchmark
     @OperationsPerInvocation(VERY_MANY)
     public long veryMany() {

@@ -1,7 +1,7 @@
 /**
- * What the core costs by itself: no threads, no disk, no network.
+ * Benchmarks of the consensus core alone, without threads, disk or network.
  *
- * <p>Threads are those of the benchmark.
+ * <p>All code runs on the benchmark's threads.
  */
 @NullMarked
 package io.fairlead.bench.core;

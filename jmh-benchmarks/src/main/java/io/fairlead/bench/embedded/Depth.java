@@ -1,17 +1,17 @@
 package io.fairlead.bench.embedded;
 
 /**
- * One measurement within a run.
+ * The concurrency and size of one measurement.
  *
- * @param inFlight proposals under way at any time
- * @param warmUp proposals before measuring
- * @param measured proposals measured
+ * @param inFlight the number of concurrent proposals
+ * @param warmUp the number of warm-up proposals
+ * @param measured the number of measured proposals
  */
 public record Depth(int inFlight, long warmUp, long measured) {
     /**
-     * Reads {@code inFlight:warmUp:measured}.
+     * Parses {@code inFlight:warmUp:measured}.
      *
-     * @throws IllegalArgumentException if it is not of that form
+     * @throws IllegalArgumentException if the text has another format
      */
     public static Depth parse(String text) {
         String[] parts = text.split(":", -1);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench embedded}. */
+/** Implements {@code bench embedded}, which compares Raft libraries. */
 @Command(
         name = "embedded",
         sortOptions = false,
@@ -207,7 +207,7 @@ public final class EmbeddedCommand implements Callable<Integer> {
                             process.destroyForcibly();
                         }
                     } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt(); // It has ended in time.
+                        Thread.currentThread().interrupt(); // The process finished before the timeout.
                     }
                 },
                 "watchdog");

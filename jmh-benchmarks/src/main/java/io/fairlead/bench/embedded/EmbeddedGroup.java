@@ -3,51 +3,51 @@ package io.fairlead.bench.embedded;
 import java.nio.file.Path;
 
 /**
- * Three members of one library in this JVM. Implementations have a constructor without parameters.
+ * A three-member Raft group of one library in this JVM. Implementations need a no-argument constructor.
  *
- * <p><b>Threads:</b> {@link #propose} may be called by any thread, also by one that completes a proposal.
+ * <p><b>Threads:</b> any thread may call {@link #propose}, including from a completion callback.
  */
 public interface EmbeddedGroup {
-    /** What of the library takes part. */
+    /** The storage and network configuration that is measured. */
     enum Variant {
-        /** No disk, no network: members call each other. */
+        /** Uses no disk and no network; members call each other directly. */
         MEMORY,
-        /** A synced log, no network. */
+        /** Uses a synced log on disk, but no network. */
         LOG,
-        /** A synced log, loopback sockets, settings under which no acknowledged command is lost. */
+        /** Uses a synced log, loopback sockets, and settings that never lose an acknowledged command. */
         DURABLE,
-        /** Loopback sockets and the library's own defaults. */
+        /** Uses loopback sockets and the library's default settings. */
         DEFAULTS
     }
 
-    /** Tells if a variant exists. */
+    /** Returns whether the library supports the variant. */
     boolean supports(Variant variant);
 
-    /** Version and settings in words, for whoever reads the results. */
+    /** Describes the library's version and settings for the result file. */
     String describe(Variant variant);
 
-    /** Starts three members and returns when one leads. */
+    /** Starts three members and waits for a leader. */
     void start(Variant variant, Path directory) throws Exception;
 
     /**
      * Proposes a command at the leader.
      *
-     * @param command belongs to the group until {@code done} is told
+     * @param command the command, which the caller must not modify until {@code done} is called
      */
     void propose(byte[] command, Done done);
 
-    /** How many commands the members' state machines have applied, by member. */
+    /** Returns the number of commands that each member's state machine has applied. */
     long[] applied();
 
     /** Stops all members. */
     void stop() throws Exception;
 
-    /** Is told what became of a proposal, once. */
+    /** A callback that receives the outcome of a proposal exactly once. */
     interface Done {
-        /** It is committed and applied at the leader. */
+        /** Called when the proposal is committed and applied on the leader. */
         void applied();
 
-        /** It failed. */
+        /** Called when the proposal has failed. */
         void failed(Throwable cause);
     }
 }

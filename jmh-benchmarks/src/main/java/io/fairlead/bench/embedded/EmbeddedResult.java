@@ -4,13 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What one library did in one round at one depth.
+ * The result of one library in one round at one concurrency level.
  *
- * @param library who
- * @param variant with what
- * @param round in which round
- * @param throttled whether the disk was being held back before or after
- * @param values the numbers, by name
+ * @param library the library's name
+ * @param variant the storage and network configuration
+ * @param round the round number
+ * @param throttled whether the disk was throttled before or after the measurement
+ * @param values the metrics by name
  */
 record EmbeddedResult(
         String library, EmbeddedGroup.Variant variant, int round, boolean throttled, Map<String, Double> values) {
@@ -18,7 +18,7 @@ record EmbeddedResult(
         values = Map.copyOf(values);
     }
 
-    /** Reads a line of {@link EmbeddedRunner}. */
+    /** Parses a result line that {@link EmbeddedRunner} printed. */
     static Map<String, Double> parse(String line) {
         Map<String, Double> values = new LinkedHashMap<>();
         for (String pair : line.strip().split(" +", -1)) {
@@ -32,7 +32,7 @@ record EmbeddedResult(
         return values.getOrDefault(name, Double.NaN);
     }
 
-    /** Results that may be compared have the same key. */
+    /** Returns a key that is equal for results with the same variant, command size and concurrency. */
     String key() {
         return variant + " " + Math.round(value("command_bytes")) + " B depth " + Math.round(value("depth"));
     }

@@ -12,10 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures one library in this JVM and prints what came out, one line of {@code name=value} pairs per depth, each
- * behind {@value #MARK}.
+ * Measures one library in this JVM. For each concurrency level, it prints {@value #MARK} followed by {@code name=value}
+ * pairs.
  *
- * <p>Arguments: class, variant, directory, command bytes, then depths as {@link Depth#parse} reads them.
+ * <p>The arguments are the class, the variant, the directory, the command size, and the concurrency levels in the
+ * format of {@link Depth#parse}.
  */
 public final class EmbeddedRunner {
     static final String MARK = "@@result ";
@@ -29,7 +30,7 @@ public final class EmbeddedRunner {
 
     private EmbeddedRunner() {}
 
-    /** Runs, and ends the process. */
+    /** Runs the measurements and exits the JVM. */
     public static void main(String[] arguments) throws Exception {
         EmbeddedGroup group = Class.forName(arguments[0])
                 .asSubclass(EmbeddedGroup.class)
@@ -65,7 +66,7 @@ public final class EmbeddedRunner {
         }
         long countBefore = pump.completed();
         Resources before = Resources.now();
-        // The end must not be missed: it is looked at while all slots are still busy.
+        // End the measurement while the full number of proposals is still in flight.
         long end = depth.warmUp() + depth.measured() - depth.inFlight();
         while (pump.completed() < end) {
             TimeUnit.MICROSECONDS.sleep(500);
@@ -111,7 +112,7 @@ public final class EmbeddedRunner {
                 .append(String.format(Locale.ROOT, "%.3f", value));
     }
 
-    /** A library that acknowledges what its members do not apply is not fast, it is broken. */
+    /** Warns unless every member has applied all commands, because the measured throughput would then be misleading. */
     private static void checkApplied(EmbeddedGroup group, long proposed) throws InterruptedException {
         long deadline = System.nanoTime() + CATCH_UP_NANOS;
         while (Arrays.stream(group.applied()).anyMatch(count -> count < proposed)) {

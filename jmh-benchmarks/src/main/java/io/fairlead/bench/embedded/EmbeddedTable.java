@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Medians over rounds, for people. */
+/** Prints a table of each library's median results across rounds. */
 final class EmbeddedTable {
     private final List<EmbeddedResult> results;
 
@@ -15,7 +15,7 @@ final class EmbeddedTable {
         this.results = List.copyOf(results);
     }
 
-    /** The median of a number; of runs on a free disk, if there are any. */
+    /** Returns the median of a metric. Runs on a throttled disk are used only if there are no others. */
     double median(String key, String library, String name) {
         List<EmbeddedResult> all = of(key, library);
         List<EmbeddedResult> free =

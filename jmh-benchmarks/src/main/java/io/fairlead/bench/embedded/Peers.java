@@ -7,24 +7,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The libraries there are, and with which class path each of them runs. */
+/** Lists the Raft libraries that can be benchmarked, with the class path of each. */
 final class Peers {
     private static final String PACKAGE = "io.fairlead.bench.peers.";
 
     private final Path home;
 
-    /** @param home the directory of the benchmark module */
+    /**
+     * Creates the list.
+     *
+     * @param home the directory of the benchmark module
+     */
     Peers(Path home) {
         this.home = home;
     }
 
     /**
-     * A library.
+     * A Raft library to benchmark.
      *
-     * @param name its name in results
-     * @param className its {@link EmbeddedGroup}
-     * @param classPath what its JVM needs
-     * @param flags further flags its JVM needs
+     * @param name the name in the results
+     * @param className the library's {@link EmbeddedGroup} implementation
+     * @param classPath the class path of its JVM
+     * @param flags additional flags for its JVM
      */
     record Peer(String name, String className, String classPath, List<String> flags) {}
 
@@ -43,15 +47,15 @@ final class Peers {
     }
 
     /**
-     * The library of this name.
+     * Returns the library with the given name.
      *
-     * @throws IllegalArgumentException if there is none
-     * @throws IOException if it has not been built, saying how
+     * @throws IllegalArgumentException if the name is unknown
+     * @throws IOException if the library has not been built; the message gives the build command
      */
     Peer find(String name) throws IOException {
         String className = classNames().get(name);
         if (className == null) {
-            throw new IllegalArgumentException("unknown library '" + name + "', there are " + names());
+            throw new IllegalArgumentException("unknown library '" + name + "', expected one of " + names());
         }
         Path own = home.resolve("target").resolve("classes");
         if (name.equals("fairlead")) {

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a number of proposals under way: whoever completes one makes the next. Records how long each took.
+ * Keeps a fixed number of proposals in flight and records their latencies. Each completion submits the next proposal.
  *
- * <p><b>Threads:</b> slots run on the threads of the library; each slot is on one thread at a time.
+ * <p><b>Threads:</b> the callbacks run on the library's threads; each slot is used by one thread at a time.
  */
 final class Pump {
     private final EmbeddedGroup group;
@@ -25,7 +25,12 @@ final class Pump {
     private final Slot[] slots;
     private volatile @Nullable Throwable lastFailure;
 
-    /** @param later runs what must not be tried again at once: a group without a leader fails faster than it recovers */
+    /**
+     * Creates a driver without starting it.
+     *
+     * @param later delays the next proposal after a failure; otherwise all proposals could fail before a new leader is
+     *     elected
+     */
     Pump(EmbeddedGroup group, Depth depth, int commandBytes, Executor later) {
         this.group = group;
         this.later = later;
@@ -99,14 +104,14 @@ final class Pump {
         slotsLeft.await();
     }
 
-    /** The latencies of what was measured, ascending, in nanoseconds. Only after {@link #await}. */
+    /** Returns the measured latencies in nanoseconds, in ascending order. Call this only after {@link #await}. */
     long[] sortedLatencies() {
         long[] sorted = Arrays.copyOf(latencies, (int) recorded.get());
         Arrays.sort(sorted);
         return sorted;
     }
 
-    /** The value below which the given part of {@code sorted} lies; 0 if there is none. */
+    /** Returns the given percentile of a sorted array, or 0 if the array is empty. */
     static long percentile(long[] sorted, double percent) {
         if (sorted.length == 0) {
             return 0;

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What this JVM has used up to a moment.
+ * A sample of this JVM's cumulative resource usage.
  *
- * @param nanoTime the moment
- * @param cpuNanos CPU time of the process
- * @param allocatedBytes what live threads have allocated
- * @param gcMillis time in garbage collections
- * @param threadCpuNanos CPU time by kind of thread: names without their numbers
+ * @param nanoTime the time of the sample
+ * @param cpuNanos the CPU time of the process
+ * @param allocatedBytes the bytes that live threads have allocated
+ * @param gcMillis the time spent in garbage collection
+ * @param threadCpuNanos the CPU time by thread name, ignoring numbers in the names
  */
 record Resources(long nanoTime, long cpuNanos, long allocatedBytes, long gcMillis, Map<String, Long> threadCpuNanos) {
     static Resources now() {
@@ -43,12 +43,15 @@ record Resources(long nanoTime, long cpuNanos, long allocatedBytes, long gcMilli
         return new Resources(System.nanoTime(), cpu, allocated, gc, byKind);
     }
 
-    /** A thread's name without what tells it from its likes. */
+    /** Replaces the numbers in a thread name, so that all threads of a pool have the same name. */
     static String kind(String name) {
         return name.replaceAll("[0-9]+", "N");
     }
 
-    /** CPU time by kind of thread since {@code earlier}; what the JVM does besides is under {@code (jvm)}. */
+    /**
+     * Returns the CPU time per thread type since {@code earlier}. The rest of the process's CPU time is listed as
+     * {@code (jvm)}.
+     */
     Map<String, Long> threadCpuNanosSince(Resources earlier) {
         Map<String, Long> result = new TreeMap<>();
         long known = 0;

@@ -1,8 +1,9 @@
 /**
- * Three members of a library in one JVM, and how fast they commit. What runs in the measured JVM knows the JDK only, so
- * that each library comes with its own class path.
+ * Measures the commit rate of a Raft library with three members in one JVM. The code in the measured JVM depends only
+ * on the JDK, so that each library can have its own class path.
  *
- * <p>The runner's thread watches; proposals are made on whatever threads the library completes the ones before.
+ * <p>The runner's thread only monitors progress. Each proposal is submitted by the thread that completed the previous
+ * one.
  */
 @NullMarked
 package io.fairlead.bench.embedded;

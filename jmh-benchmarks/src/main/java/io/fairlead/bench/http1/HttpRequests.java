@@ -5,13 +5,13 @@ import io.fairlead.bench.load.Workload;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** What operations are in an API over HTTP. */
+/** Translates benchmark operations into the requests of an HTTP API. */
 public interface HttpRequests {
 
-    /** A whole request, in ASCII. */
+    /** Returns the complete HTTP request for an operation, as ASCII text. */
     String of(Operation operation, long key);
 
-    /** Puts and reads of etcd's JSON gateway. */
+    /** Returns the put and get requests of etcd's JSON gateway. */
     static HttpRequests gateway(Workload workload) {
         String value = Base64.getEncoder().encodeToString(new byte[workload.valueBytes()]);
         return (operation, number) -> {
@@ -21,12 +21,16 @@ public interface HttpRequests {
             return switch (operation) {
                 case PUT -> request("POST /v3/kv/put", key + "\",\"value\":\"" + value + "\"}");
                 case GET -> request("POST /v3/kv/range", key + "\"}");
-                default -> throw new IllegalArgumentException("the gateway is not asked for " + operation.label());
+                default ->
+                    throw new IllegalArgumentException("the gateway workload does not support " + operation.label());
             };
         };
     }
 
-    /** A key is an instance of a service of ten: a put registers it, a renewal is its heartbeat, a read fetches all. */
+    /**
+     * Returns Eureka requests, where each key is an instance in a service of 10. A put registers the instance, a
+     * renewal sends its heartbeat, and a get fetches the whole registry.
+     */
     static HttpRequests eureka() {
         return (operation, key) -> {
             String service = "SERVICE-" + key / 10;
@@ -34,12 +38,12 @@ public interface HttpRequests {
                 case PUT, GRANT -> request("POST /eureka/apps/" + service, instance(service, key));
                 case RENEW -> request("PUT /eureka/apps/" + service + "/i" + key + "?status=UP", "");
                 case GET -> request("GET /eureka/apps", "");
-                default -> throw new IllegalArgumentException("Eureka has no " + operation.label());
+                default -> throw new IllegalArgumentException("Eureka does not support " + operation.label());
             };
         };
     }
 
-    /** Each registration says something new, so that none can be passed over. */
+    /** Returns a registration body with unique metadata, so that the server cannot skip it as unchanged. */
     private static String instance(String service, long key) {
         return """
     {"instance":{"app":"%s","instanceId":"i%d","hostName":"192.0.2.1","ipAddr":"192.0.2.1","status":"UP",\

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-/** One connection with one request under way, as clients of HTTP/1.1 have it. Once it is lost, all calls fail. */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails in a channel closes it, and that is noticed.
+/** An HTTP/1.1 connection with at most one request in flight. After the connection is lost, all calls fail. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 public final class HttpSession extends SimpleChannelInboundHandler<HttpObject> implements Session {
 
     private final Channel channel;

@@ -1,7 +1,7 @@
 /**
- * Load over HTTP/1.1: etcd's JSON gateway, and Eureka.
+ * Generates HTTP/1.1 load for etcd's JSON gateway and for Eureka.
  *
- * <p><b>Threads:</b> a connection belongs to its event loop.
+ * <p><b>Threads:</b> each connection is confined to its event loop.
  */
 @NullMarked
 package io.fairlead.bench.http1;

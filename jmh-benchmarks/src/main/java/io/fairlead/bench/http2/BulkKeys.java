@@ -15,13 +15,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes every key of a load once, many in a transaction: one by one, ten million would take etcd half an hour. */
+/**
+ * Preloads all keys of a workload in batched transactions. With single puts, 10 million keys would take etcd half an
+ * hour.
+ */
 public final class BulkKeys {
     private static final int WRITERS = 16;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** What etcd allows by default. */
+    /** The default limit of etcd on operations per transaction. */
     private static final int MOST_OPERATIONS = 128;
-    /** A call is one frame, of the size that every server takes. */
+    /** Keeps each request within one HTTP/2 frame of the default maximum size. */
     private static final int MOST_BYTES = 16_000;
 
     private static final int AROUND_A_PUT_BYTES = 16;
@@ -30,12 +33,12 @@ public final class BulkKeys {
 
     private BulkKeys() {}
 
-    /** How many puts of such keys and values one transaction takes. */
+    /** Returns the number of puts with these key and value sizes that fit into one transaction. */
     public static int atOnce(int keyBytes, int valueBytes) {
         return Math.min(MOST_OPERATIONS, MOST_BYTES / (keyBytes + valueBytes + AROUND_A_PUT_BYTES));
     }
 
-    /** Returns when all are written; {@link #atOnce} must be more than 0. */
+    /** Writes all keys and waits for completion. {@link #atOnce} must be positive for the given sizes. */
     public static void write(InetSocketAddress member, int keyBytes, int valueBytes, long keys)
             throws IOException, InterruptedException {
         Workload workload = new Workload(Mix.only(Operation.PUT), keyBytes, valueBytes, keys, true, 1);

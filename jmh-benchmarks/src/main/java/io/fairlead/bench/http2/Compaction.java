@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** Has a group forget all versions but the newest of each key. */
+/** Compacts a cluster's key history through the etcd API. */
 public final class Compaction {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final int HEADER = 1;
@@ -12,12 +12,12 @@ public final class Compaction {
 
     private Compaction() {}
 
-    /** Compacts up to the newest revision; returns when what is compacted has been deleted. */
+    /** Compacts up to the latest revision, and waits until the old versions are physically deleted. */
     public static void run(InetSocketAddress member) throws IOException {
         run(member, newestRevision(member));
     }
 
-    /** The same up to a revision. */
+    /** Compacts up to the given revision, and waits until the old versions are physically deleted. */
     public static void run(InetSocketAddress member, long revision) throws IOException {
         byte[] request = new ProtoWriter().number(1, revision).number(2, 1).toByteArray();
         UnaryCall.call(member, "/etcdserverpb.KV/Compact", request, PATIENCE);
@@ -36,6 +36,6 @@ public final class Compaction {
                 }
             }
         }
-        throw new IOException("a status without a revision");
+        throw new IOException("the status response has no revision");
     }
 }

@@ -4,9 +4,9 @@ import io.fairlead.bench.load.Call;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/** A stream that stays open for many messages each way. Belongs to one connection. */
+/** A long-lived bidirectional gRPC stream on one connection. */
 abstract class Conversation {
-    /** What gRPC writes before every message. */
+    /** The size of the prefix before every gRPC message: a compression flag and a length. */
     static final int PREFIX_BYTES = 5;
 
     final int id;
@@ -17,19 +17,21 @@ abstract class Conversation {
         this.id = id;
     }
 
-    /** A request leaves for which {@code call} waits. */
+    /** Registers the call that waits for the response to the next request. */
     abstract void begin(Call call);
 
-    /** One message lies there whole. */
+    /** Handles the complete message between the given buffer offsets. */
     abstract void onMessage(ByteBuf in, int from, int to);
 
-    /** The stream has ended, and with it whatever waits for an answer. */
+    /** Fails all pending calls when the stream ends. */
     abstract void onEnd(String why);
 
-    /** Tells if an answer is missing to something that was sent before {@code limit}. */
+    /** Returns whether a request that was sent before {@code limit} is still waiting for its response. */
     abstract boolean isOverdue(long limit);
 
-    /** Takes the content of a frame: any number of messages, the first and the last perhaps in pieces. */
+    /**
+     * Handles the payload of a DATA frame. It can hold several messages, of which the first and last may be incomplete.
+     */
     final void onData(ByteBuf in, int from, int to) {
         received += to - from;
         if (unfinished.isReadable()) {
@@ -45,7 +47,7 @@ abstract class Conversation {
         }
     }
 
-    /** Hands out the whole ones; returns where the rest begins. */
+    /** Dispatches all complete messages, and returns the offset of the remaining bytes. */
     private int messages(ByteBuf in, int from, int to) {
         int at = from;
         while (to - at >= PREFIX_BYTES) {
@@ -59,7 +61,7 @@ abstract class Conversation {
         return at;
     }
 
-    /** How much has come since the last time, if it is more than {@code enough}; otherwise 0. */
+    /** Returns and resets the count of received bytes if it exceeds the threshold. Otherwise returns 0. */
     final int takeReceived(int enough) {
         int taken = received > enough ? received : 0;
         received -= taken;

@@ -8,15 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain Conversation conversations} of one connection. Apart from {@link Streams}, whose ring suits what ends
- * soon.
+ * The {@linkplain Conversation bidirectional streams} of one connection. They are kept separate from {@link Streams},
+ * whose ring buffer suits only short-lived streams.
  */
 final class Conversations {
     private final IntObjectHashMap<Conversation> byStream = new IntObjectHashMap<>();
     private final IdentityHashMap<Call, Renewal> renewals = new IdentityHashMap<>();
     private @Nullable Watches watches;
 
-    /** Tells if an operation is part of a conversation. */
+    /** Returns whether the operation uses a bidirectional stream. */
     static boolean hold(Operation operation) {
         return switch (operation) {
             case RENEW, WATCH, WATCH_FROM -> true;
@@ -24,12 +24,12 @@ final class Conversations {
         };
     }
 
-    /** Where this client's operation belongs, null if nothing is open for it. */
+    /** Returns the open stream for this operation and client, or null if there is none. */
     @Nullable Conversation of(Operation operation, Call call) {
         return operation == Operation.RENEW ? renewals.get(call) : watches;
     }
 
-    /** Opens what {@link #of} did not find. */
+    /** Registers a new stream for this operation and client. */
     Conversation open(Operation operation, Call call, int stream) {
         Conversation opened;
         if (operation == Operation.RENEW) {
@@ -48,7 +48,7 @@ final class Conversations {
         return byStream.get(stream);
     }
 
-    /** Ends a conversation; whoever waits for something in it gets an error. */
+    /** Removes a stream and fails its pending calls. */
     void end(Conversation conversation, String why) {
         byStream.remove(conversation.id);
         if (conversation == watches) {
@@ -63,7 +63,7 @@ final class Conversations {
         return byStream.size();
     }
 
-    /** Shows every conversation; the consumer may end it. */
+    /** Passes each stream to the consumer, which may end it. */
     void forEach(Consumer<Conversation> consumer) {
         for (Conversation each : byStream.values().toArray(new Conversation[0])) {
             consumer.accept(each);

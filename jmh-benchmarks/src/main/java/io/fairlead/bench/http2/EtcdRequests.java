@@ -7,11 +7,11 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The requests of etcd's KV service that the load consists of. */
+/** Builds the etcd API requests that the load generator sends. */
 final class EtcdRequests {
     private static final int LEASE_TARGET = 4;
     private static final int PAGE = 100;
-    /** All keys begin with a k. */
+    /** A range end after all generated keys, which start with 'k'. */
     private static final byte[] AFTER_ALL_KEYS = {'l'};
 
     private EtcdRequests() {}
@@ -30,7 +30,7 @@ final class EtcdRequests {
         };
     }
 
-    /** The message of an operation. */
+    /** Returns the request template for an operation. */
     static Template template(Operation operation, Workload workload) {
         byte[] key = Template.keyHole(workload.keyBytes());
         byte[] value = Template.valueHole(workload.valueBytes());
@@ -56,7 +56,7 @@ final class EtcdRequests {
                 workload.leases().keysEach());
     }
 
-    /** The key that holds a lock. */
+    /** Returns the key that represents ownership of the named lock. */
     private static byte[] holder(byte[] name) {
         byte[] lease = ("/" + Long.toHexString(Template.FIRST_LEASE)).getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(name.length + lease.length)
@@ -78,7 +78,7 @@ final class EtcdRequests {
         return new ProtoWriter().bytes(1, key);
     }
 
-    /** If the key has no lease, which is so for absent ones too, write it; otherwise read it. */
+    /** Builds a transaction that writes the key if it is absent or has no lease, and reads it otherwise. */
     private static ProtoWriter txn(byte[] key, byte[] value) {
         ProtoWriter noLease =
                 new ProtoWriter().number(2, LEASE_TARGET).bytes(3, key).number(8, 0);
@@ -88,7 +88,7 @@ final class EtcdRequests {
                 .message(3, new ProtoWriter().message(1, range(key)));
     }
 
-    /** Tells if an answer to a read contains a key: something stands behind the header. */
+    /** Returns whether a range response contains a key-value pair after its header. */
     static boolean hasKey(ByteBuf message, int from, int to) {
         int at = from;
         if (at < to && message.getByte(at) == 0x0a) {

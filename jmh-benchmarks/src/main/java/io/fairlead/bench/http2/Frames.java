@@ -2,7 +2,7 @@ package io.fairlead.bench.http2;
 
 import io.netty.buffer.ByteBuf;
 
-/** The numbers of RFC 9113, and how its small frames are written. */
+/** HTTP/2 constants from RFC 9113, and methods that write control frames. */
 final class Frames {
     static final int HEADER_BYTES = 9;
     static final int MAX_LENGTH = 16_384;
@@ -35,7 +35,7 @@ final class Frames {
 
     private Frames() {}
 
-    /** A frame's header; {@code length} counts what follows. */
+    /** Writes a frame header. {@code length} is the size of the payload. */
     static void header(int length, int type, int flags, int stream, ByteBuf out) {
         out.writeMedium(length);
         out.writeByte(type);
@@ -43,7 +43,7 @@ final class Frames {
         out.writeInt(stream);
     }
 
-    /** What a client says first: as much may be sent to it as there is, and nothing unasked. */
+    /** Writes the client's connection preface, which disables server push and sets the receive windows. */
     static void hello(int window, ByteBuf out) {
         out.writeBytes(PREFACE);
         header(12, SETTINGS, 0, 0, out);

@@ -13,16 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HTTP/2 (RFC 9113) as far as gRPC calls of a trusted server need it, straight on the bytes: half the CPU time of a
- * client on a general codec, measured. What is sent while answers are handled leaves in one write when all of them are.
+ * Implements the subset of HTTP/2 (RFC 9113) that gRPC calls to a trusted server need. Working directly on bytes was
+ * measured to take half the CPU time of a general codec. Requests that are sent while responses are handled are flushed
+ * together afterward.
  *
- * <p><b>Threads:</b> the channel's event loop.
+ * <p><b>Threads:</b> confined to the channel's event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails in a channel closes it, and that is noticed.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private static final int WINDOW = 1 << 30;
     private static final int OUT_BYTES = 1 << 16;
-    /** What a server says to {@link Operation#GRANT} if there is nothing left to do. */
+    /** The error for a {@link Operation#GRANT} of an existing lease, which this client treats as success. */
     private static final String LEASE_EXISTS = "lease already exists";
 
     private final String authority;
@@ -48,17 +49,17 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         this.authority = authority;
     }
 
-    /** Completes when the server has said hello. */
+    /** Returns a future that completes when the server's first SETTINGS frame arrives. */
     CompletableFuture<GrpcConnection> ready() {
         return ready;
     }
 
-    /** Tells if another call may start now. */
+    /** Returns whether the connection is open and below the server's limit on concurrent streams. */
     boolean hasRoom() {
         return closedBecause == null && streams.size() + conversations.size() < maxStreams;
     }
 
-    /** Why no more calls may start, if so. */
+    /** Returns the reason why the connection accepts no more calls, or null if it is open. */
     @Nullable String closedBecause() {
         return closedBecause;
     }
@@ -118,7 +119,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         return present;
     }
 
-    /** Gives the kernel what was written. */
+    /** Writes the buffered frames to the socket. */
     void flush() {
         ByteBuf full = out;
         if (full != null && full.isReadable()) {
@@ -127,7 +128,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Ends calls that were sent before {@code limit}, by {@link System#nanoTime}. */
+    /** Fails with a timeout all calls that were sent before {@code limit}, a {@link System#nanoTime} value. */
     void expire(long limit) {
         streams.forEach(stream -> {
             Call call = stream.call;
@@ -293,7 +294,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
     private void onContinuation(int flags, int id, ByteBuf in, int from, int to) throws Http2Exception {
         ByteBuf block = unfinishedBlock;
         if (block == null) {
-            throw new IllegalStateException("continuation of nothing");
+            throw new IllegalStateException("CONTINUATION frame without a preceding HEADERS frame");
         }
         block.writeBytes(in, from, to - from);
         if ((flags & Frames.END_HEADERS) != 0) {
@@ -328,7 +329,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
         } else if (facts.grpcStatus() > 0) {
             fail(stream, GrpcStatus.name(facts.grpcStatus()) + " " + facts.message());
         } else {
-            fail(stream, "HTTP status " + stream.httpStatus + " without an answer");
+            fail(stream, "HTTP status " + stream.httpStatus + " without a response message");
         }
     }
 
@@ -355,7 +356,7 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
                 case Frames.SETTINGS_MAX_CONCURRENT_STREAMS -> maxStreams = (int) Math.min(value, Integer.MAX_VALUE);
                 case Frames.SETTINGS_INITIAL_WINDOW_SIZE -> sending.onInitialWindow(value, out());
                 default -> {
-                    // The other settings bound what this client does not do.
+                    // The other settings limit features that this client does not use.
                 }
             }
         }

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Session} over gRPC: one connection at a time, to the next endpoint when one breaks. */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails in a channel closes it, and that is noticed.
+/** A {@link Session} over gRPC. It keeps one connection, and fails over to the next endpoint when that breaks. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 final class GrpcSession implements Session {
     private static final long RECONNECT_MILLIS = 50;
     private static final long EXPIRY_MILLIS = 500;
@@ -40,7 +40,7 @@ final class GrpcSession implements Session {
     private int endpoint;
     private boolean closed;
 
-    /** A call for which the server allows no stream yet. */
+    /** A call that is queued because the server's limit on concurrent streams is reached. */
     private record Waiting(Operation operation, long key, Call call) {}
 
     GrpcSession(
@@ -154,7 +154,7 @@ final class GrpcSession implements Session {
         send(operation, key, operation == Operation.LOCK ? new Unlocking(key, call) : call);
     }
 
-    /** Gives a lock back as soon as it is taken; only then is the call answered. */
+    /** Releases a lock as soon as it is acquired, and then completes the original call. */
     private final class Unlocking extends Call {
         private final long key;
         private final Call whole;

@@ -32,12 +32,14 @@ public final class GrpcSessions implements SessionFactory {
     private final String token;
 
     /**
-     * @param channelType fits the event loops
-     * @param endpoints where the servers are; connections are spread over them
-     * @param workload shapes the requests
-     * @param callTimeout after which a call has failed
-     * @param isSecure whether TLS is spoken, with whatever certificate a server has
-     * @param token of the user who calls; empty for none
+     * Creates a session factory.
+     *
+     * @param channelType the channel class that matches the event loops
+     * @param endpoints the server addresses, over which connections are distributed
+     * @param workload the workload that defines the requests
+     * @param callTimeout the time after which a call fails
+     * @param isSecure whether to use TLS, without verifying server certificates
+     * @param token the authentication token, or empty for none
      */
     public GrpcSessions(
             Class<? extends SocketChannel> channelType,

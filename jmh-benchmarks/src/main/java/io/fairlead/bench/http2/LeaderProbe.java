@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** Asks a member by {@code Maintenance.Status} whether it leads. One call, one connection, blocking. */
+/** Checks whether a member is the leader, with a blocking {@code Maintenance.Status} call on a new connection. */
 public final class LeaderProbe {
     static final Duration TIMEOUT = Duration.ofSeconds(1);
     static final String STATUS = "/etcdserverpb.Maintenance/Status";
@@ -17,15 +17,15 @@ public final class LeaderProbe {
     private LeaderProbe() {}
 
     /**
-     * Tells if the member says of itself that it leads.
+     * Returns whether the member reports itself as the leader.
      *
-     * @throws IOException if it does not answer in time, or not with a status
+     * @throws IOException if the call fails or times out
      */
     public static boolean isLeader(InetSocketAddress address) throws IOException {
         return leads(UnaryCall.call(address, STATUS, new byte[0], TIMEOUT));
     }
 
-    /** Reads a StatusResponse: the header's member id is that of the leader. */
+    /** Returns whether the member ID in a StatusResponse equals its leader ID. */
     static boolean leads(ByteBuf status) {
         long member = 0;
         long leader = 0;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
-/** Goes through the fields of a protobuf message where it lies, without an object for any of them. Used again and again. */
+/** A reusable cursor over the fields of a protobuf message, which reads in place without allocating. */
 final class ProtoReader {
     private ByteBuf in = Unpooled.EMPTY_BUFFER;
     private int at;
@@ -12,7 +12,7 @@ final class ProtoReader {
     private int tag;
     private long value;
 
-    /** Begins a message. */
+    /** Starts reading the message between the given buffer offsets. */
     ProtoReader over(ByteBuf message, int from, int to) {
         in = message;
         at = from;
@@ -20,15 +20,15 @@ final class ProtoReader {
         return this;
     }
 
-    /** Begins the message that is the field {@code outer} stands at. */
+    /** Starts reading the nested message in the current field of {@code outer}. */
     ProtoReader into(ProtoReader outer) {
         return over(outer.in, outer.at - (int) outer.value, outer.at);
     }
 
     /**
-     * Goes to the next field; false if there is none.
+     * Advances to the next field. Returns false at the end of the message.
      *
-     * @throws IllegalArgumentException if this is no protobuf
+     * @throws IllegalArgumentException if the wire type is invalid
      */
     boolean next() {
         if (at >= end) {
@@ -43,27 +43,27 @@ final class ProtoReader {
                 at += (int) value;
             }
             case 5 -> at += 4;
-            default -> throw new IllegalArgumentException("no protobuf: tag " + tag);
+            default -> throw new IllegalArgumentException("invalid protobuf tag " + tag);
         }
         return true;
     }
 
-    /** The number of the field. */
+    /** Returns the number of the current field. */
     int field() {
         return tag >>> 3;
     }
 
-    /** The field's integer, or how many bytes it has. */
+    /** Returns the value of a varint field, or the length of a bytes field. */
     long value() {
         return value;
     }
 
-    /** The first eight bytes of a field that has them. */
+    /** Returns the first eight bytes of the current field, which must be at least that long. */
     long firstLong() {
         return in.getLong(at - (int) value);
     }
 
-    /** The field as text. */
+    /** Returns the current field as a UTF-8 string. */
     String text() {
         return in.toString(at - (int) value, (int) value, StandardCharsets.UTF_8);
     }

@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 final class ProtoWriter {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    /** A field of bytes or a nested message. */
+    /** Writes a length-delimited field. */
     ProtoWriter bytes(int field, byte[] value) {
         writeVarint(((long) field << 3) | 2);
         writeVarint(value.length);
@@ -14,12 +14,12 @@ final class ProtoWriter {
         return this;
     }
 
-    /** A nested message. */
+    /** Writes a nested message. */
     ProtoWriter message(int field, ProtoWriter value) {
         return bytes(field, value.toByteArray());
     }
 
-    /** An integer, an enum or a boolean; also written when it is 0, as inside a oneof. */
+    /** Writes an integer, enum or boolean field. A zero is written too, as a field in a oneof requires. */
     ProtoWriter number(int field, long value) {
         writeVarint((long) field << 3);
         writeVarint(value);

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Writes the header blocks of requests (RFC 7541). Whatever repeats goes into the dynamic table the first time, as usual
- * clients do it, so that a block has six bytes from then on. Belongs to one connection.
+ * Encodes the request headers of one connection with HPACK (RFC 7541). Like other clients, it adds repeated headers to
+ * the dynamic table, so that later requests need one byte per header.
  */
 final class RequestHeaders {
     private static final int STATIC_ENTRIES = 61;
@@ -19,7 +19,7 @@ final class RequestHeaders {
     private static final int NAME_PATH = 4;
     private static final int NAME_CONTENT_TYPE = 31;
     private static final int NAME_USER_AGENT = 58;
-    /** What RFC 7541 adds to the size of a table entry. */
+    /** The overhead in bytes that RFC 7541 counts for each entry of the dynamic table. */
     private static final int ENTRY_OVERHEAD = 32;
 
     private final String authority;
@@ -30,8 +30,10 @@ final class RequestHeaders {
     private int room;
 
     /**
-     * @param token of the user who calls; empty for none
-     * @param tableBytes the size of the table that the server allows
+     * Creates an encoder.
+     *
+     * @param token the authentication token, or empty for none
+     * @param tableBytes the maximum size of the dynamic table that the server allows
      */
     RequestHeaders(String authority, String token, int tableBytes) {
         this.token = token;
@@ -40,7 +42,7 @@ final class RequestHeaders {
         Arrays.fill(blockTableSizes, -1);
     }
 
-    /** Appends the block of a call to the method that serves {@code operation}. */
+    /** Appends the header block for the gRPC method that serves {@code operation}. */
     void write(Operation operation, ByteBuf out) {
         int slot = operation.number();
         if (blockTableSizes[slot] == table.size()) {
@@ -58,7 +60,7 @@ final class RequestHeaders {
         }
     }
 
-    /** Appends the block of a call to {@code path}. */
+    /** Appends the header block for a call to {@code path}. */
     void write(String path, ByteBuf out) {
         out.writeByte(POST);
         out.writeByte(SCHEME_HTTP);
@@ -84,7 +86,8 @@ final class RequestHeaders {
         if (index) {
             table.add(entry);
             room -= size;
-            out.writeByte(0x40 | nameIndex); // All names used here have an index below 63.
+            // Every static table index used here is below 63, so it fits into one byte.
+            out.writeByte(0x40 | nameIndex);
         } else {
             integer(0, 4, nameIndex, out);
         }

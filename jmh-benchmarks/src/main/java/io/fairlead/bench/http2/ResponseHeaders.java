@@ -8,12 +8,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what matters in the header blocks of answers. A block that consists of table references only cannot change the
- * table, and servers send the same ones over and over; so those are remembered by their bytes, and the decoder sees only
- * the others. Belongs to one connection.
+ * Extracts the status from the response headers of one connection. Servers repeat the same header blocks, and a block
+ * that has only HPACK table references cannot change the table. Such blocks are cached by their bytes, so that only the
+ * others are decoded.
  */
 final class ResponseHeaders {
-    /** No such header. */
+    /** The value for a header that is not present. */
     static final int ABSENT = -1;
 
     private static final int SLOTS = 8;
@@ -25,15 +25,15 @@ final class ResponseHeaders {
     private int decoded;
 
     /**
-     * What a block says.
+     * The status fields of a header block.
      *
      * @param httpStatus the HTTP status, or {@link #ABSENT}
      * @param grpcStatus the gRPC status, or {@link #ABSENT}
-     * @param message what the server says about it, may be empty
+     * @param message the server's error message, which may be empty
      */
     record Facts(int httpStatus, int grpcStatus, String message) {}
 
-    /** Reads the block from {@code from} to {@code to}. */
+    /** Reads the header block between the given buffer offsets. */
     Facts read(ByteBuf buffer, int from, int to) throws Http2Exception {
         long key = keyOf(buffer, from, to);
         if (key != 0) {
@@ -46,7 +46,7 @@ final class ResponseHeaders {
         }
         Facts result = decode(buffer.slice(from, to - from));
         if (key == 0) {
-            Arrays.fill(facts, null); // The table may have changed.
+            Arrays.fill(facts, null); // Clear the cache, because the HPACK table may have changed.
         } else {
             keys[nextSlot] = key;
             facts[nextSlot] = result;
@@ -55,12 +55,15 @@ final class ResponseHeaders {
         return result;
     }
 
-    /** How many blocks the decoder has seen. */
+    /** Returns the number of header blocks that missed the cache and were decoded. */
     int decodedCount() {
         return decoded;
     }
 
-    /** The bytes of a block of at most seven one-byte references with their number; 0 for any other block. */
+    /**
+     * Returns the cache key for a header block of up to seven one-byte table references, or 0 if the block cannot be
+     * cached.
+     */
     private static long keyOf(ByteBuf buffer, int from, int to) {
         int length = to - from;
         if (length < 1 || length > 7) {

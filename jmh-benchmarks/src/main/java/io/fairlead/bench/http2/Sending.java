@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 
 /**
- * The sending half of flow control. A message that fits the windows leaves at once; others wait here until the server
- * makes room. Belongs to one connection.
+ * Implements outbound HTTP/2 flow control for one connection. A message that fits into the windows is sent immediately;
+ * others are queued until the server sends a window update.
  */
 final class Sending {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -15,7 +15,7 @@ final class Sending {
     private long connectionWindow = Frames.DEFAULT_WINDOW;
     private long initialWindow = Frames.DEFAULT_WINDOW;
 
-    /** How much one stream may send. */
+    /** The number of bytes that a stream may still send. */
     private static final class Window {
         long bytes;
 
@@ -24,7 +24,7 @@ final class Sending {
         }
     }
 
-    /** A message of which not everything has left. */
+    /** A message that has not been sent completely. */
     private static final class Waiting {
         final int stream;
         final byte[] message;
@@ -40,7 +40,7 @@ final class Sending {
         }
     }
 
-    /** Sends a message with gRPC's five bytes before it, and ends the stream. */
+    /** Sends a message with the five-byte gRPC prefix, and ends the stream. */
     void send(int stream, byte[] message, int length, ByteBuf out) {
         if (fits(length, initialWindow)) {
             write(stream, message, length, Frames.END_STREAM, out);
@@ -50,7 +50,7 @@ final class Sending {
         }
     }
 
-    /** The stream will carry more than one message. */
+    /** Starts tracking the window of a stream that will carry several messages. */
     void keepOpen(int stream) {
         open.put(stream, new Window(initialWindow));
     }
@@ -90,7 +90,7 @@ final class Sending {
         return copy;
     }
 
-    /** The server makes room for {@code bytes}; on the connection if {@code stream} is 0. */
+    /** Handles a WINDOW_UPDATE frame, which applies to the whole connection if {@code stream} is 0. */
     void onWindowUpdate(int stream, int bytes, ByteBuf out) {
         if (stream == 0) {
             connectionWindow += bytes;
@@ -106,7 +106,7 @@ final class Sending {
         drain(out);
     }
 
-    /** The server changes the window that streams start with; those under way change by the difference. */
+    /** Handles a new initial window size, and adjusts the windows of open streams by the difference. */
     void onInitialWindow(long window, ByteBuf out) {
         for (Window one : open.values()) {
             one.bytes += window - initialWindow;
@@ -120,7 +120,7 @@ final class Sending {
         drain(out);
     }
 
-    /** The stream has ended: what has not left never will. */
+    /** Discards the unsent messages of a stream that has ended. */
     void onStreamEnd(int stream) {
         open.remove(stream);
         if (!waiting.isEmpty()) {
@@ -148,7 +148,7 @@ final class Sending {
         }
     }
 
-    /** Messages of which something has not left. */
+    /** Returns the number of messages that have not been sent completely. */
     int waitingCount() {
         return waiting.size();
     }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** Has a cluster ask for users, and is one of them. Blocks. */
+/** Enables authentication on a cluster and creates a user for the benchmark. All calls block. */
 public final class SignIn {
     private static final String USER = "bench";
     private static final int READ_AND_WRITE = 2;
@@ -15,7 +15,7 @@ public final class SignIn {
 
     private SignIn() {}
 
-    /** Turns authentication on. Returns the token of a user who is not root, and may use the keys of a load. */
+    /** Enables authentication, and returns the token of a non-root user who may read and write the benchmark's keys. */
     public static String enable(InetSocketAddress member) throws IOException {
         for (String name : List.of("root", USER)) {
             call(member, "UserAdd", twice(name));
@@ -36,10 +36,10 @@ public final class SignIn {
                 return fields.text();
             }
         }
-        throw new IOException(member + " gives no token");
+        throw new IOException(member + " returned no token");
     }
 
-    /** A user's name is its password and its role, too. */
+    /** Builds a request with the name in both fields, because each user's password and role equal the user name. */
     private static ProtoWriter twice(String name) {
         return new ProtoWriter().bytes(1, bytes(name)).bytes(2, bytes(name));
     }

@@ -5,11 +5,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls under way by stream. Streams are numbered upwards and mostly end in order, so a ring indexed by the low bits
- * of the number has few collisions; it doubles when there is one. Belongs to one connection.
+ * Maps the stream IDs of one connection to in-flight calls. IDs increase and streams mostly end in order, so a ring
+ * buffer indexed by the low bits has few collisions. The ring doubles on a collision.
  */
 final class Streams {
-    /** A call and what has been seen of its answer. */
+    /** A call and the parts of its response that have arrived. */
     static final class Stream {
         int id;
 
@@ -63,17 +63,17 @@ final class Streams {
         return ring[(id >>> 1) & (ring.length - 1)];
     }
 
-    /** The stream with this number, null if it has ended. */
+    /** Returns the stream with this ID, or null if it has ended. */
     @Nullable Stream get(int id) {
         Stream stream = slot(id);
         return stream.call != null && stream.id == id ? stream : null;
     }
 
-    /** Ends a stream and gives back its call. */
+    /** Removes a stream and returns its call. */
     Call remove(Stream stream) {
         Call call = stream.call;
         if (call == null) {
-            throw new IllegalStateException("stream " + stream.id + " has ended before");
+            throw new IllegalStateException("stream " + stream.id + " has already ended");
         }
         stream.call = null;
         size--;
@@ -84,7 +84,7 @@ final class Streams {
         return size;
     }
 
-    /** Shows every stream under way; the consumer may remove it. */
+    /** Passes each open stream to the consumer, which may remove it. */
     void forEach(Consumer<Stream> consumer) {
         for (Stream stream : ring.clone()) {
             if (stream.call != null) {

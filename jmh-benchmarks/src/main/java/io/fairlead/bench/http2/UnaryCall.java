@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 
-/** One call on a connection of its own, blocking: for what is asked now and then, not for load. */
+/** Makes a blocking gRPC call on a new connection. It is meant for occasional requests, not for generating load. */
 final class UnaryCall {
     private static final int CONNECT_MILLIS = 1000;
     private static final int GRPC_PREFIX_BYTES = 5;
@@ -16,9 +16,9 @@ final class UnaryCall {
     private UnaryCall() {}
 
     /**
-     * Gives the message of the answer.
+     * Sends a request and returns the response message.
      *
-     * @throws IOException if there is none in time
+     * @throws IOException if the call fails or times out
      */
     static ByteBuf call(InetSocketAddress address, String path, byte[] message, Duration timeout) throws IOException {
         try (Socket socket = new Socket()) {
@@ -53,7 +53,7 @@ final class UnaryCall {
                 return Unpooled.wrappedBuffer(payload, GRPC_PREFIX_BYTES, length - GRPC_PREFIX_BYTES);
             }
             if (head[3] == Frames.GOAWAY || head[3] == Frames.RST_STREAM || (head[3] == Frames.HEADERS && ended)) {
-                throw new IOException("no answer to " + path);
+                throw new IOException("no response to " + path);
             }
         }
     }

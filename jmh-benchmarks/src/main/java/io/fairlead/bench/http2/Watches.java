@@ -48,7 +48,7 @@ final class Watches extends Conversation {
                     }
                 }
                 default -> {
-                    // The header, and why a watch was cancelled.
+                    // Ignore the response header and the cancellation reason.
                 }
             }
         }

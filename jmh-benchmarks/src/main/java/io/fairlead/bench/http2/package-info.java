@@ -1,8 +1,8 @@
 /**
- * A gRPC client for unary calls of known shape that costs next to nothing: requests are patched templates, responses are
- * looked at but not decoded.
+ * A minimal gRPC client that uses very little CPU: it builds requests by patching templates, and inspects responses
+ * without fully decoding them.
  *
- * <p>Everything here belongs to the event loop of its connection.
+ * <p>Each object is confined to the event loop of its connection.
  */
 @NullMarked
 package io.fairlead.bench.http2;

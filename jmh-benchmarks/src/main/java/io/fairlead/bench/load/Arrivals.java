@@ -2,7 +2,7 @@ package io.fairlead.bench.load;
 
 import java.util.SplittableRandom;
 
-/** When requests of an open loop are due, whatever the server does. Belongs to one driver. */
+/** Schedules the requests of one open-loop driver, independently of the server's response times. */
 final class Arrivals {
     private final double periodNanos;
     private final boolean random;
@@ -11,9 +11,11 @@ final class Arrivals {
     private double offsetNanos;
 
     /**
-     * @param ratePerSecond how many requests are due in a second on average
-     * @param random whether the times between them are exponentially distributed, as those of many independent clients,
-     *     rather than all alike
+     * Creates a schedule.
+     *
+     * @param ratePerSecond the average number of requests per second
+     * @param random whether the intervals are exponentially distributed, as with many independent clients, instead of
+     *     constant
      */
     Arrivals(double ratePerSecond, boolean random, long seed) {
         if (!(ratePerSecond > 0)) {
@@ -30,12 +32,12 @@ final class Arrivals {
         offsetNanos = 0;
     }
 
-    /** When the next request is due. */
+    /** Returns the scheduled time of the next request. */
     long due() {
         return startNanos + (long) offsetNanos;
     }
 
-    /** Goes on to the request after it. */
+    /** Advances the schedule by one request. */
     void advance() {
         offsetNanos += random ? -Math.log(1 - source.nextDouble()) * periodNanos : periodNanos;
     }

@@ -1,14 +1,14 @@
 package io.fairlead.bench.load;
 
 /**
- * Who watches while others write.
+ * The watches that are open during a load run.
  *
- * @param watchers how many watches there are; 0 for nobody
- * @param connections connections that carry them, spread over all servers
- * @param elsewhere whether they watch keys that nobody writes, rather than those of the workload
+ * @param watchers the number of watches, which may be 0
+ * @param connections the number of connections for them, distributed over all servers
+ * @param elsewhere whether they watch keys that are never written, instead of the workload's keys
  */
 public record Audience(int watchers, int connections, boolean elsewhere) {
-    /** Nobody. */
+    /** The settings for a run without watches. */
     public static final Audience NONE = new Audience(0, 0, false);
 
     /** Checks that the watches have connections. */

@@ -1,32 +1,32 @@
 package io.fairlead.bench.load;
 
-/** One request and whoever waits for its answer; used again for the next one. */
+/** A request and the callbacks for its response. The object is reused for subsequent requests. */
 public abstract class Call {
-    /** What was asked. */
+    /** The requested operation. */
     protected Operation operation = Operation.PUT;
-    /** When the request was due, by {@link System#nanoTime}: what its latency counts from. */
+    /** The scheduled time of the request, as a {@link System#nanoTime} value. Latency is measured from this time. */
     protected long dueNanos;
-    /** When it was handed to the session. */
+    /** The time at which the request was passed to the session. */
     protected long sentNanos;
 
     /**
-     * The answer has come.
+     * Called when the request has succeeded.
      *
-     * @param found false if a read found nothing
+     * @param found false if a read found no key
      */
     public abstract void onAnswer(boolean found);
 
     /**
-     * Something has changed that this call watches.
+     * Called when a watched key has changed.
      *
-     * @param writtenNanos when the one who wrote it sent it, 0 if it was deleted
+     * @param writtenNanos the time at which the writer sent the change, or 0 for a deletion
      */
     public void onEvent(long writtenNanos) {}
 
-    /** There was an error instead, or there will be no answer. */
+    /** Called when the request has failed or timed out. */
     public abstract void onError(String error);
 
-    /** When the request was handed to the session; sessions use it to find calls that take too long. */
+    /** Returns the time at which the request was passed to the session, which uses it to detect timeouts. */
     public final long sentNanos() {
         return sentNanos;
     }

@@ -3,15 +3,19 @@ package io.fairlead.bench.load;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A number of clients, each of which sends its next request when it has the answer to the one before. */
+/** Simulates clients that each send their next request when the previous response arrives. */
 final class ClosedLoop extends Driver {
-    /** How long a client waits after an error, lest it spins. */
+    /** The delay after an error, which keeps a failing client from spinning. */
     static final long BACK_OFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final List<Session> sessions;
     private final int clients;
 
-    /** @param clients how many requests are under way at any time, spread evenly over {@code sessions} */
+    /**
+     * Creates a closed-loop driver.
+     *
+     * @param clients the number of requests in flight, distributed evenly over {@code sessions}
+     */
     ClosedLoop(RunControl control, Timer timer, Workload.Source source, List<Session> sessions, int clients) {
         super(control, timer, source);
         this.sessions = sessions;

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends requests and records what becomes of them. What the closed and the open loop have in common.
+ * The base class of the closed-loop and open-loop drivers, which send requests and record their results.
  *
- * <p><b>Threads:</b> all methods on the driver's event loop, except {@link #answered}, {@link #measured} and {@link
- * #drained}, which any thread may call.
+ * <p><b>Threads:</b> any thread may call {@link #answered}, {@link #measured} and {@link #drained}; all other methods
+ * run on the driver's event loop.
  */
 abstract class Driver {
     private final AtomicLong answered = new AtomicLong();
@@ -27,10 +27,10 @@ abstract class Driver {
         this.source = source;
     }
 
-    /** Starts to send. */
+    /** Starts sending requests. */
     abstract void begin();
 
-    /** Called after a request has ended one way or the other. */
+    /** Called after a request has succeeded or failed. */
     abstract void onEnded(DriverCall call, boolean failed);
 
     final void send(DriverCall call, long due, long now) {
@@ -41,7 +41,7 @@ abstract class Driver {
         call.session.issue(call.operation, source.nextKey(), call);
     }
 
-    /** Tells if new requests may be sent, and takes notice of a new phase. */
+    /** Applies any change of the run's phase, and returns whether new requests may be sent. */
     final boolean mayGoOn() {
         Phase phase = control.phase();
         if (phase != Phase.WARM_UP && !measuring) {
@@ -66,7 +66,6 @@ abstract class Driver {
     }
 
     private boolean isMeasured(DriverCall call) {
-        mayGoOn();
         return measuring && call.dueNanos >= control.measureStartNanos();
     }
 
@@ -82,24 +81,24 @@ abstract class Driver {
         }
     }
 
-    /** Requests that have ended since the beginning. */
+    /** Returns the total number of completed requests, including failed ones. */
     final long answered() {
         return answered.get();
     }
 
-    /** Requests that succeeded while measuring was on, including those that were sent before. */
+    /** Returns the number of requests that succeeded during the measurement, including those sent before it started. */
     final long measured() {
         return measured.get();
     }
 
-    /** The run is over: takes the last gap into account. */
+    /** Ends the measurement and returns the recorder. The time since the last success is recorded as a gap. */
     final Recorder finish(long end) {
         mayGoOn();
         recorder.end(end);
         return recorder;
     }
 
-    /** Completes when the run is over and nothing is under way. */
+    /** Returns a future that completes when the run has stopped and no request is in flight. */
     final CompletableFuture<Void> drained() {
         return drained;
     }
@@ -114,6 +113,7 @@ abstract class Driver {
 
         @Override
         public void onAnswer(boolean found) {
+            mayGoOn();
             if (isMeasured(this)) {
                 recorder.success(operation, dueNanos, sentNanos, timer.nanoTime(), found);
             }
@@ -122,6 +122,7 @@ abstract class Driver {
 
         @Override
         public void onError(String error) {
+            mayGoOn();
             if (isMeasured(this)) {
                 recorder.error(operation.label() + ": " + error);
             }

@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How much load, for how long, and whom to watch.
+ * The parameters of a load run.
  *
- * @param workload what the requests contain
- * @param connections connections to the servers
- * @param clients requests under way in a closed loop
- * @param rate requests per second in an open loop, 0 for a closed one
- * @param randomArrivals whether requests of an open loop come at random times rather than evenly
- * @param maxInFlight requests under way in an open loop, at most
- * @param threads event loops that send
- * @param warmUpOps requests before measuring starts
- * @param ops requests after which measuring ends; 0 for no such limit
- * @param duration time after which measuring ends; zero for no such limit
- * @param pids processes whose CPU time and memory are watched
- * @param fill whether every key is written once before anything else, or every lease granted
- * @param audience who watches meanwhile
+ * @param workload the contents of the requests
+ * @param connections the number of connections to the servers
+ * @param clients the number of requests in flight in closed-loop mode
+ * @param rate the requests per second in open-loop mode, or 0 for closed-loop mode
+ * @param randomArrivals whether open-loop requests are sent at random instead of fixed intervals
+ * @param maxInFlight the maximum number of requests in flight in open-loop mode
+ * @param threads the number of event loops that send requests
+ * @param warmUpOps the number of warm-up requests
+ * @param ops the number of measured requests, or 0 for no limit
+ * @param duration the duration of the measurement, or zero for no limit
+ * @param pids the processes whose CPU time and memory are measured
+ * @param fill whether every key is written, or every lease granted, before the run
+ * @param audience the watches that are open during the run
  */
 public record LoadPlan(
         Workload workload,
@@ -34,10 +34,10 @@ public record LoadPlan(
         List<Long> pids,
         boolean fill,
         Audience audience) {
-    /** Checks all parts together. */
+    /** Validates the parameters. */
     public LoadPlan {
         if (ops <= 0 && (duration.isZero() || duration.isNegative())) {
-            throw new IllegalArgumentException("neither ops nor duration says when to stop");
+            throw new IllegalArgumentException("either ops or duration must be positive");
         }
         atLeastOne("connections", connections);
         atLeastOne("clients", clients);
@@ -50,7 +50,7 @@ public record LoadPlan(
         pids = List.copyOf(pids);
     }
 
-    /** A plan for a load that nobody watches. */
+    /** Creates a plan without watches. */
     public LoadPlan(
             Workload workload,
             int connections,
@@ -86,7 +86,9 @@ public record LoadPlan(
         }
     }
 
-    /** Tells if requests are sent when due rather than when the answer to the one before has come. */
+    /**
+     * Returns whether requests are sent on a schedule (open loop) instead of after the previous response (closed loop).
+     */
     public boolean isOpen() {
         return rate > 0;
     }

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What came out of a run.
+ * The result of a load run.
  *
- * @param plan what was asked for
- * @param completed requests that succeeded within the measured time
- * @param measuredNanos the measured time
- * @param recorder latencies and errors
- * @param processes what the watched processes used meanwhile
- * @param threads CPU time of the watched processes by kind of thread, in microseconds
- * @param ownCpuMicros what the load generator itself used meanwhile
- * @param seen what watchers saw meanwhile
- * @param undrained whether requests were still under way when patience ended
+ * @param plan the run's parameters
+ * @param completed the number of requests that succeeded during the measurement
+ * @param measuredNanos the duration of the measurement
+ * @param recorder the latencies and errors
+ * @param processes the resource usage of the measured processes
+ * @param threads the CPU time of each measured process by thread type, in microseconds
+ * @param ownCpuMicros the CPU time of the load generator
+ * @param seen the statistics of the watch events
+ * @param undrained whether requests were still in flight when the final wait timed out
  */
 public record LoadResult(
         LoadPlan plan,
@@ -27,7 +27,7 @@ public record LoadResult(
         long ownCpuMicros,
         Watchers.Seen seen,
         boolean undrained) {
-    /** Throughput. */
+    /** Returns the number of successful requests per second. */
     public double opsPerSecond() {
         return completed * 1e9 / measuredNanos;
     }

@@ -21,31 +21,38 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a load: connects, warms up, measures, drains.
+ * Executes a load plan: connects, warms up, measures, and waits for the remaining responses.
  *
- * <p><b>Threads:</b> the caller's thread watches, the event loops of the group work.
+ * <p><b>Threads:</b> the event loops send the requests, while the caller's thread monitors progress.
  */
 public final class LoadRun {
     private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
     private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(10);
 
-    /** A run that only successes would end is given up when each client has failed so often, for some 5 s, and none has had one. */
+    /**
+     * A run without a time limit is aborted after this many failures per client (about 5 seconds) if no request has
+     * succeeded.
+     */
     private static final long MOST_FAILURES = 500;
 
     private final EventLoopGroup group;
     private final Function<Workload, SessionFactory> factories;
     private final Function<Workload, SessionFactory> watcherFactories;
 
-    /** @param factories gives what opens the connections for a workload, those of watchers too */
+    /**
+     * Creates a run whose requests and watches use the same servers.
+     *
+     * @param factories returns the session factory for a workload
+     */
     public LoadRun(EventLoopGroup group, Function<Workload, SessionFactory> factories) {
         this(group, factories, factories);
     }
 
     /**
-     * Watchers may be elsewhere than those who write.
+     * Creates a run whose watches can use other servers than its requests.
      *
-     * @param factories gives what opens the connections for a workload
-     * @param watcherFactories gives what opens the connections of watchers
+     * @param factories returns the session factory for requests
+     * @param watcherFactories returns the session factory for watches
      */
     public LoadRun(
             EventLoopGroup group,
@@ -56,12 +63,12 @@ public final class LoadRun {
         this.watcherFactories = watcherFactories;
     }
 
-    /** Runs a plan to its end. Blocks. */
+    /** Runs a plan and blocks until it has finished. */
     public LoadResult run(LoadPlan plan) throws IOException, InterruptedException {
         return run(plan, () -> false);
     }
 
-    /** Runs a plan to its end, or until {@code over} says so. Blocks. */
+    /** Runs a plan and blocks until it has finished or the stop condition is true. */
     public LoadResult run(LoadPlan plan, BooleanSupplier over) throws IOException, InterruptedException {
         if (plan.fill()) {
             measure(plan.filling(), () -> false);
@@ -103,7 +110,7 @@ public final class LoadRun {
         }
     }
 
-    /** A driver with what belongs to it. */
+    /** A driver with its event loop and sessions. */
     private record Lane(EventLoop loop, List<Session> sessions, Driver driver) {}
 
     private static List<Session> open(SessionFactory factory, LoadPlan plan, EventLoop loop, int part)
@@ -222,7 +229,7 @@ public final class LoadRun {
                 total.add(recorder);
             }
         }
-        return Objects.requireNonNull(total, "a run has at least one lane");
+        return Objects.requireNonNull(total, "a run has at least one driver");
     }
 
     private static Recorder finish(Lane lane, long end) throws InterruptedException {

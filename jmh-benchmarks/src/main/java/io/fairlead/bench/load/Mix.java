@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
-/** Which operations a load consists of, by weight. Immutable. */
+/** An immutable set of operations with their relative weights in a workload. */
 public final class Mix {
     private final int[] weights;
     private final int total;
@@ -22,7 +22,7 @@ public final class Mix {
         this.total = sum;
     }
 
-    /** One operation only. */
+    /** Returns a mix that consists of a single operation. */
     public static Mix only(Operation operation) {
         int[] weights = new int[Operation.count()];
         weights[operation.number()] = 1;
@@ -30,9 +30,9 @@ public final class Mix {
     }
 
     /**
-     * Reads {@code put=20,get=80}.
+     * Parses a mix such as {@code put=20,get=80}.
      *
-     * @throws IllegalArgumentException saying what is wrong
+     * @throws IllegalArgumentException if the text is invalid
      */
     public static Mix parse(String text) {
         int[] weights = new int[Operation.count()];
@@ -55,12 +55,12 @@ public final class Mix {
                 return weight;
             }
         } catch (NumberFormatException e) {
-            // Falls through to the one message that both cases deserve.
+            // Report this with the same error as a negative weight.
         }
         throw new IllegalArgumentException("weight '" + text + "' is not a number of at least 0");
     }
 
-    /** Draws one operation. */
+    /** Picks a random operation according to the weights. */
     public Operation draw(SplittableRandom random) {
         int left = random.nextInt(total);
         for (Operation operation : Operation.values()) {
@@ -72,12 +72,12 @@ public final class Mix {
         throw new AssertionError("weights do not add up to " + total);
     }
 
-    /** Tells if this operation can be drawn. */
+    /** Returns whether the operation has a positive weight. */
     public boolean contains(Operation operation) {
         return weights[operation.number()] > 0;
     }
 
-    /** The weights above 0. */
+    /** Returns the operations that have a positive weight, with their weights. */
     public Map<Operation, Integer> weights() {
         Map<Operation, Integer> result = new LinkedHashMap<>();
         for (Operation operation : Operation.values()) {

@@ -4,12 +4,12 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Sends requests when they are due, not when the server is ready for them. A request that must wait because too many
- * are under way still counts from the time it was due, so a stall of the server shows in every request that fell into
- * it: no coordinated omission.
+ * Sends requests on a fixed schedule, regardless of responses. If the in-flight limit delays a request, its latency is
+ * still measured from its scheduled time. This avoids coordinated omission: a server stall shows in every request that
+ * was due during it.
  */
 final class OpenLoop extends Driver {
-    /** How soon to look again when too many requests are under way. */
+    /** The polling interval while the limit on in-flight requests is reached. */
     private static final long BLOCKED_NANOS = 50_000;
 
     private final List<Session> sessions;
@@ -48,7 +48,7 @@ final class OpenLoop extends Driver {
         }
     }
 
-    /** Sends what is due and fits; tells if there was anything. */
+    /** Sends the requests that are due, up to the in-flight limit. Returns whether any were sent. */
     private boolean sendDue() {
         boolean any = false;
         while (!ended && inFlight() < maxInFlight && arrivals.due() <= timer.nanoTime()) {

@@ -3,33 +3,33 @@ package io.fairlead.bench.load;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** What a client asks for. */
+/** The types of requests that the load generator can send. */
 public enum Operation {
     /** Writes one key. */
     PUT(0, "put"),
     /** Reads one key, linearizable. */
     GET(1, "get"),
-    /** Reads one key, serializable: whatever the member has. */
+    /** Reads one key from the member's local state (a serializable read), which may be stale. */
     SGET(2, "sget"),
-    /** One comparison; writes the key if it holds, reads it if not. It always holds. */
+    /** Runs a transaction with one comparison, which always succeeds, and one write. */
     TXN(3, "txn"),
-    /** Grants a lease under a number of the client's choice; one that exists already will do. */
+    /** Grants a lease with a client-chosen ID. An existing lease counts as success. */
     GRANT(4, "grant"),
     /** Writes one key and attaches it to its lease. */
     ATTACH(5, "attach"),
-    /** Renews a lease, on a stream that the client keeps for this. */
+    /** Renews a lease on the client's keep-alive stream. */
     RENEW(6, "renew"),
-    /** Begins to watch one key; events come until the connection ends. */
+    /** Watches one key until the connection closes. */
     WATCH(7, "watch"),
-    /** The same for this key and all that have a higher number. */
+    /** Watches a key and all keys after it. */
     WATCH_FROM(8, "watch-from"),
-    /** Creates a sequential node of ZooKeeper; to etcd it is a put. */
+    /** Creates a sequential node in ZooKeeper, or puts a key in etcd. */
     CREATE(9, "create"),
-    /** Reads the first hundred of all keys from this one on, linearizable, as a page of a list does. */
+    /** Reads a page of 100 keys, starting at the given key, with linearizable consistency. */
     RANGE(10, "range"),
-    /** Takes the lock that is named like the key, under the first lease, and gives it back. */
+    /** Acquires and releases the lock that is named after the key. All locks use the first lease. */
     LOCK(11, "lock"),
-    /** The second half of that. */
+    /** Releases a lock, as the second step of {@link #LOCK}. */
     UNLOCK(12, "unlock");
 
     private static final Operation[] ALL = values();
@@ -47,12 +47,12 @@ public enum Operation {
         return label;
     }
 
-    /** A place in arrays, from 0. */
+    /** Returns the operation's zero-based index, for use in arrays. */
     public int number() {
         return number;
     }
 
-    /** How many there are. */
+    /** Returns the number of operation types. */
     public static int count() {
         return ALL.length;
     }

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** What one driver saw. Latencies in nanoseconds. <b>Threads:</b> the driver's, and afterwards whoever reads. */
+/** Records the latencies (in nanoseconds) and errors of one driver. Other threads may read it only after the run. */
 public final class Recorder {
-    /** Longest latency that is told from longer ones. */
+    /** The highest latency that can be recorded; larger values are clamped to it. */
     static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final long LOWEST_NANOS = 100;
@@ -25,7 +25,7 @@ public final class Recorder {
     private long longestGapNanos;
     private long notFound;
 
-    /** Counts from time 0 until it is started. */
+    /** Creates a recorder whose start time is 0. */
     public Recorder() {
         start(0);
     }
@@ -35,7 +35,7 @@ public final class Recorder {
         return new Histogram(LOWEST_NANOS, MAX_NANOS, digits);
     }
 
-    /** Forgets everything and starts to count at {@code now}. */
+    /** Clears all data and starts recording at {@code now}. */
     public final void start(long now) {
         for (Operation operation : Operation.values()) {
             byOperation[operation.number()] = newHistogram(3);
@@ -50,10 +50,10 @@ public final class Recorder {
     }
 
     /**
-     * An operation succeeded.
+     * Records a successful operation.
      *
-     * @param due when it should have started
-     * @param sent when it did start
+     * @param due the scheduled start time
+     * @param sent the actual start time
      */
     public void success(Operation operation, long due, long sent, long now, boolean found) {
         long latency = clamp(now - due);
@@ -67,12 +67,12 @@ public final class Recorder {
         }
     }
 
-    /** An operation failed. */
+    /** Records a failed operation. */
     public void error(String error) {
         errors.merge(error, 1L, Long::sum);
     }
 
-    /** No more operations come; a gap at the end counts too. */
+    /** Ends the recording. The time since the last success is considered for the longest gap. */
     public void end(long now) {
         longestGapNanos = Math.max(longestGapNanos, now - lastSuccessNanos);
     }
@@ -89,7 +89,7 @@ public final class Recorder {
         return Math.max(0, Math.min(nanos, MAX_NANOS));
     }
 
-    /** Adds what another driver saw in the same time. */
+    /** Merges the data that another driver recorded during the same period. */
     public void add(Recorder other) {
         for (int i = 0; i < byOperation.length; i++) {
             byOperation[i].add(other.byOperation[i]);
@@ -117,17 +117,17 @@ public final class Recorder {
         return total;
     }
 
-    /** How much later than due requests were sent: the load generator's own fault. */
+    /** Returns the delays between the scheduled and actual send times, which arise in the load generator. */
     public Histogram lateness() {
         return lateness;
     }
 
-    /** Latencies by the second in which the answers came. */
+    /** Returns one latency histogram for each second of the run, by response time. */
     public List<Histogram> intervals() {
         return intervals;
     }
 
-    /** Latencies of the answers that came in the seconds between two moments, those two included. */
+    /** Returns the latencies of the responses between two points in time, rounded outward to whole seconds. */
     public Histogram between(long fromNanos, long toNanos) {
         Histogram some = newHistogram(2);
         int from = (int) Math.max(0, (fromNanos - startNanos) / INTERVAL_NANOS);
@@ -143,17 +143,20 @@ public final class Recorder {
         return errors;
     }
 
-    /** All errors. */
+    /** Returns the total number of errors. */
     public long errorCount() {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Reads that found no key. */
+    /** Returns the number of reads that found no key. */
     public long notFound() {
         return notFound;
     }
 
-    /** The longest time between two successes; over several drivers the shortest, an upper bound of what all saw. */
+    /**
+     * Returns the longest time without a success. For merged recorders this is the minimum across drivers, which is an
+     * upper bound for the time when none succeeded.
+     */
     public long longestGapNanos() {
         return longestGapNanos;
     }

@@ -1,18 +1,19 @@
 package io.fairlead.bench.load;
 
 /**
- * Which phase a run is in; set by the thread that started it, read by the drivers after every answer.
+ * Holds the current phase of a run. The thread that started the run sets it, and the drivers read it after every
+ * response.
  *
  * <p><b>Threads:</b> one writer, any number of readers.
  */
 final class RunControl {
     /** The phases of a run, in order. */
     enum Phase {
-        /** Requests are sent and forgotten. */
+        /** Requests are sent but not recorded. */
         WARM_UP,
         /** Requests that were due in this phase are recorded. */
         MEASURE,
-        /** No new requests; those under way may end. */
+        /** No new requests are sent, but those in flight may complete. */
         STOP
     }
 
@@ -23,7 +24,7 @@ final class RunControl {
         return phase;
     }
 
-    /** When measuring began; valid once {@link #phase} has said so. */
+    /** Returns the start time of the measurement. It is valid only after {@link #phase} has left the warm-up. */
     long measureStartNanos() {
         return measureStartNanos;
     }

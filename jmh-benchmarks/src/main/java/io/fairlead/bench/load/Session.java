@@ -1,13 +1,16 @@
 package io.fairlead.bench.load;
 
-/** One connection to a server, over which many calls may be under way. <b>Threads:</b> its event loop only. */
+/** A connection to a server, which can have many calls in flight. It is confined to its event loop. */
 public interface Session {
     /** Sends a request, at the next {@link #flush} at the latest. The call may end before this returns. */
     void issue(Operation operation, long key, Call call);
 
-    /** Gives the kernel what was issued. Answers that are handled in one go are flushed together without it. */
+    /**
+     * Writes the buffered requests to the socket. Requests that are sent from a response callback are flushed
+     * automatically.
+     */
     void flush();
 
-    /** Closes the connection; calls under way end with an error. Any thread may call. */
+    /** Closes the connection and fails the calls in flight. Any thread may call this method. */
     void close();
 }

@@ -3,12 +3,12 @@ package io.fairlead.bench.load;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletionStage;
 
-/** Opens connections with the protocol of one kind of server. <b>Threads:</b> any. */
+/** Opens client sessions for one protocol. Implementations are thread-safe. */
 public interface SessionFactory {
     /**
-     * Opens a connection that reopens itself when it breaks.
+     * Opens a session. Whether it reconnects after a failure depends on the protocol.
      *
-     * @param number which connection this is; decides at which of the endpoints it starts
+     * @param number the connection's number, which selects its first endpoint
      */
     CompletionStage<Session> open(EventLoop loop, int number);
 }

@@ -6,18 +6,18 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * An encoded request with holes for keys and values: encoded once, then patched in place for every request. Belongs to
- * one event loop.
+ * An encoded request with placeholders for keys and values, which are overwritten in place for each request. It is
+ * confined to one event loop.
  */
 public final class Template {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int POOL_BYTES = 1 << 16;
     private static final String ALPHABET = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-_";
 
-    /** Stands for the number of a lease in a request to be made a template. Its varint has nine bytes, as all of them. */
+    /** The placeholder for a lease ID. Its varint has nine bytes, like that of every generated lease ID. */
     public static final long LEASE_HOLE = 0x7edc_ba98_7654_3210L;
 
-    /** The number of the lease of key 0. */
+    /** The lease ID for key 0. */
     public static final long FIRST_LEASE = 1L << 60;
 
     private static final int LEASE_BYTES = 9;
@@ -33,18 +33,20 @@ public final class Template {
     private int poolPosition;
 
     /**
-     * @param encoded a request in which every key and value is {@link #keyHole} and {@link #valueHole}
-     * @param keyBytes length of a key
-     * @param valueBytes length of a value
+     * Creates a template with one lease per key.
+     *
+     * @param encoded a request whose keys and values are {@link #keyHole} and {@link #valueHole}
+     * @param keyBytes the length of a key
+     * @param valueBytes the length of a value
      */
     public Template(byte[] encoded, int keyBytes, int valueBytes) {
         this(encoded, keyBytes, valueBytes, 1);
     }
 
     /**
-     * The same, also with holes for leases.
+     * Creates a template in which keys can share a lease.
      *
-     * @param keysPerLease how many neighbouring keys share a lease
+     * @param keysPerLease the number of consecutive keys that share a lease
      */
     public Template(byte[] encoded, int keyBytes, int valueBytes, long keysPerLease) {
         this.bytes = encoded.clone();
@@ -61,14 +63,14 @@ public final class Template {
         }
     }
 
-    /** Bytes that stand for a key in a request to be made a template. */
+    /** Returns the placeholder bytes for a key. */
     public static byte[] keyHole(int keyBytes) {
         byte[] hole = new byte[keyBytes];
         Arrays.fill(hole, (byte) 0xfe);
         return hole;
     }
 
-    /** Bytes that stand for a value in a request to be made a template. */
+    /** Returns the placeholder bytes for a value. */
     public static byte[] valueHole(int valueBytes) {
         byte[] hole = new byte[valueBytes];
         Arrays.fill(hole, (byte) 0xfd);
@@ -115,7 +117,7 @@ public final class Template {
         return pool;
     }
 
-    /** Puts in a key and, if there are holes for one, another value; returns the request, valid until the next call. */
+    /** Fills in the key, its lease ID and a new value. The returned request is valid until the next call. */
     public byte[] fill(long key) {
         for (int offset : keyOffsets) {
             long left = key;
@@ -136,7 +138,10 @@ public final class Template {
         return bytes;
     }
 
-    /** The same; every value that is long enough begins with {@code sentNanos}, for whoever watches the key. */
+    /**
+     * Fills in the template, and stores {@code sentNanos} at the start of each value of at least eight bytes, so that
+     * watchers can measure the delivery delay.
+     */
     public byte[] fill(long key, long sentNanos) {
         fill(key);
         if (valueBytes >= Long.BYTES) {

@@ -3,15 +3,15 @@ package io.fairlead.bench.load;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
-/** Time as a driver sees it. <b>Threads:</b> the driver's; tasks run there too. */
+/** The clock and scheduler of a driver. Calls and scheduled tasks run on the driver's thread. */
 interface Timer {
-    /** Now, on the scale of {@link System#nanoTime}. */
+    /** Returns the current time, like {@link System#nanoTime}. */
     long nanoTime();
 
-    /** Runs {@code task} after a while, at once if {@code delayNanos} is not above 0. */
+    /** Runs {@code task} after the delay, or as soon as possible if the delay is not positive. */
     void schedule(Runnable task, long delayNanos);
 
-    /** Real time, on an event loop. */
+    /** Returns a real-time timer that runs tasks on the event loop. */
     static Timer of(EventLoop loop) {
         return new Timer() {
             @Override
@@ -20,7 +20,7 @@ interface Timer {
             }
 
             @Override
-            @SuppressWarnings("FutureReturnValueIgnored") // Drivers' tasks do not fail, and nobody would wait for it.
+            @SuppressWarnings("FutureReturnValueIgnored") // Driver tasks have no result and do not throw.
             public void schedule(Runnable task, long delayNanos) {
                 if (delayNanos <= 0) {
                     loop.execute(task);

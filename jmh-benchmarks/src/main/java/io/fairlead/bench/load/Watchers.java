@@ -9,12 +9,12 @@ import java.util.concurrent.ExecutionException;
 import org.HdrHistogram.Histogram;
 
 /**
- * Watches that stay until they are closed, what comes of them, and how long it took from the writer to the watcher.
+ * Keeps watches open, counts their events, and measures the delay from writer to watcher.
  *
- * <p><b>Threads:</b> the watches live on one event loop; the methods may be called by any other thread, and block.
+ * <p><b>Threads:</b> the watches run on one event loop. The methods block, and may be called from any other thread.
  */
 public final class Watchers implements AutoCloseable {
-    /** Requests under way on a connection while the watches are made. */
+    /** The number of watch creation requests in flight per connection. */
     private static final int CREATING = 16;
 
     private final EventLoop loop;
@@ -39,11 +39,11 @@ public final class Watchers implements AutoCloseable {
     }
 
     /**
-     * Begins to watch and returns when every watch stands.
+     * Creates the watches and waits until the servers have confirmed all of them.
      *
-     * @param workload says which keys, and whether each of them or all from there on
-     * @param count how many watches
-     * @throws IOException if one of them was refused
+     * @param workload defines the keys, and whether single keys or ranges are watched
+     * @param count the number of watches
+     * @throws IOException if a watch was rejected
      */
     public static Watchers open(EventLoop loop, SessionFactory factory, Workload workload, int count, int connections)
             throws IOException, InterruptedException {
@@ -82,7 +82,7 @@ public final class Watchers implements AutoCloseable {
         }
     }
 
-    /** Begins to count anew. */
+    /** Resets the event count and the delays. */
     public void reset() {
         onLoop(() -> {
             fromNanos = System.nanoTime();
@@ -93,7 +93,7 @@ public final class Watchers implements AutoCloseable {
         });
     }
 
-    /** What has come since {@link #reset}. */
+    /** Returns the event statistics since the last {@link #reset}. */
     public Seen seen() {
         Seen[] seen = new Seen[1];
         onLoop(() -> seen[0] = new Seen(events, firstNanos, lastNanos, lost, delays.copy()));
@@ -101,16 +101,16 @@ public final class Watchers implements AutoCloseable {
     }
 
     /**
-     * What watchers saw.
+     * Statistics of the received watch events.
      *
-     * @param events how many events came to all of them together
-     * @param firstNanos when the first one came, by {@link System#nanoTime}
-     * @param lastNanos when the last one came
-     * @param lost watches that have ended, since the beginning
-     * @param delays how long it took from the writer to the watcher, in nanoseconds
+     * @param events the total number of events of all watches
+     * @param firstNanos the {@link System#nanoTime} of the first event
+     * @param lastNanos the time of the last event
+     * @param lost the number of watches that have failed since they were created
+     * @param delays the delays from writer to watcher, in nanoseconds
      */
     public record Seen(long events, long firstNanos, long lastNanos, long lost, Histogram delays) {
-        /** Nobody watched. */
+        /** The statistics of a run without watches. */
         static final Seen NOTHING = new Seen(0, 0, 0, 0, Recorder.newHistogram(3));
     }
 
@@ -126,7 +126,6 @@ public final class Watchers implements AutoCloseable {
         });
     }
 
-    /** One watch. */
     private final class Watch extends Call {
         private final Session session;
 

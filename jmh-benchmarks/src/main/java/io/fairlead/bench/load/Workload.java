@@ -3,16 +3,16 @@ package io.fairlead.bench.load;
 import java.util.SplittableRandom;
 
 /**
- * What the requests contain.
+ * Defines the contents of the generated requests.
  *
- * @param mix the operations
- * @param keyBytes length of every key
- * @param valueBytes length of every value written
- * @param keySpace how many different keys there are
- * @param sequential whether keys are used in order rather than drawn at random
- * @param seed where randomness starts
+ * @param mix the operations and their weights
+ * @param keyBytes the length of each key
+ * @param valueBytes the length of each written value
+ * @param keySpace the number of distinct keys
+ * @param sequential whether keys are used in order instead of at random
+ * @param seed the random seed
  * @param firstKey the number of the first key
- * @param leases what leases are like
+ * @param leases the lease settings
  */
 public record Workload(
         Mix mix,
@@ -24,32 +24,32 @@ public record Workload(
         long firstKey,
         Leases leases) {
     /**
-     * What leases are like. Every key has one of its own, or shares it with its neighbours.
+     * The lease settings of a workload.
      *
-     * @param ttlSeconds how long one lives without being renewed
-     * @param keysEach how many neighbouring keys share one
+     * @param ttlSeconds the TTL of each lease
+     * @param keysEach the number of consecutive keys that share a lease
      */
     public record Leases(long ttlSeconds, long keysEach) {
-        /** One for every key, that outlives a run. */
+        /** One lease per key, with a TTL that is longer than a run. */
         public static final Leases LASTING = new Leases(3600, 1);
     }
 
-    /** Keys from number 0, leases that last. */
+    /** Creates a workload that starts at key 0 and uses long-lived leases. */
     public Workload(Mix mix, int keyBytes, int valueBytes, long keySpace, boolean sequential, long seed) {
         this(mix, keyBytes, valueBytes, keySpace, sequential, seed, 0, Leases.LASTING);
     }
 
-    /** The same keys for other operations. */
+    /** Returns a copy that performs only the given operation on the same keys. */
     public Workload with(Operation operation, boolean inOrder) {
         return new Workload(Mix.only(operation), keyBytes, valueBytes, keySpace, inOrder, seed, firstKey, leases);
     }
 
-    /** The same with {@code count} keys from number {@code first}. */
+    /** Returns a copy that uses {@code count} keys, starting at key number {@code first}. */
     public Workload keys(long first, long count) {
         return new Workload(mix, keyBytes, valueBytes, count, sequential, seed, first, leases);
     }
 
-    /** Checks that the keys fit. */
+    /** Validates the sizes. The key length must be enough for the highest key number. */
     public Workload {
         int digits = Long.toString(Math.max(0, firstKey + keySpace - 1)).length();
         if (keySpace < 1) {
@@ -64,7 +64,7 @@ public record Workload(
         }
     }
 
-    /** The operations and keys of one driver, in order. Belongs to one thread. */
+    /** Generates the operations and keys of one driver. This class is not thread-safe. */
     public final class Source {
         private final SplittableRandom random;
         private final int step;
@@ -92,7 +92,7 @@ public record Workload(
         }
     }
 
-    /** The operations and keys of driver {@code part} of {@code parts}. */
+    /** Returns the request generator for driver number {@code part} out of {@code parts} drivers. */
     public Source source(int part, int parts) {
         return new Source(part, parts);
     }

@@ -1,8 +1,8 @@
 /**
- * The load generator: what to ask, when to ask it, and what became of it.
+ * The load generator, which chooses requests, schedules them and records their results.
  *
- * <p>A driver, its sessions and its recorder belong to one event loop; {@link io.fairlead.bench.load.LoadRun} is the only
- * class that several threads see.
+ * <p>A driver, its sessions and its recorder are confined to one event loop. {@link io.fairlead.bench.load.LoadRun}
+ * coordinates the threads.
  */
 @NullMarked
 package io.fairlead.bench.load;

@@ -6,7 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The least a log could do: writes and syncs into a file whose space is there, round and round. */
+/** The baseline for log benchmarks: writes and syncs to a preallocated file, wrapping around at its end. */
 final class BareFile implements AutoCloseable {
     private final FileChannel channel;
     private final long bytes;

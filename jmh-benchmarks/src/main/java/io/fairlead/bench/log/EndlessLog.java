@@ -18,8 +18,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A log to which the same entries are appended over and over, behind a reset each time round, so that making entries is
- * not measured; given up and made ready in the background, as the runtime does.
+ * A log that repeatedly resets itself and appends the same entries, so that creating entries is not measured.
+ * Compaction and preallocation run in the background, as they do in the runtime.
  */
 final class EndlessLog implements AutoCloseable {
     static final int SEGMENT_BYTES = 64 << 20;
@@ -71,7 +71,7 @@ final class EndlessLog implements AutoCloseable {
         background.shutdown();
         try {
             if (!background.awaitTermination(1, TimeUnit.MINUTES)) {
-                throw new IOException("the log's background work does not end");
+                throw new IOException("timed out waiting for the log's background tasks");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -22,13 +22,12 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * How much of what a disk can do does the log use? Batches of 64 KiB, each synced, into the log and into a bare file on
- * the same disk.
+ * Compares the log's throughput with that of a plain file on the same disk, using synced batches of 64 KiB.
  *
- * <p>Prediction: a batch costs the log two copies' worth of checksum and one copy, some 20 us, beside a sync that takes
- * ten times that; more than 90 % of the bare file.
+ * <p>Checksums and copying should cost about 20 us per batch, and a sync 10 times as much, so the log should reach more
+ * than 90% of the file's throughput.
  *
- * <p>{@code -p directory=...} chooses the disk.
+ * <p>{@code -p directory=...} selects the disk.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -40,28 +39,31 @@ public class LogAppend {
     private static final int BATCH_BYTES = 64 << 10;
     private static final int TURN = 16;
 
-    /** Bytes of an entry as encoded. */
+    /** The encoded size of an entry. */
     @Param({"256", "4096"})
     public int entryBytes;
 
-    /** On the disk in question. */
+    /** A directory on the disk to measure. */
     @Param("target/log-append")
     public String directory = "";
 
     private @Nullable EndlessLog log;
     private @Nullable BareFile bare;
 
-    /** Time spent in the log and in the bare file, which take turns, so that both meet the same disk. */
+    /**
+     * The time spent writing to the log and to the plain file. They alternate, so that both see the same disk
+     * conditions.
+     */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class Turns {
-        /** Nanoseconds in the log. */
+        /** The nanoseconds spent writing to the log. */
         public long logNanos;
-        /** Nanoseconds in the bare file. */
+        /** The nanoseconds spent writing to the plain file. */
         public long bareNanos;
     }
 
-    /** Makes both. */
+    /** Creates the log and the plain file. */
     @Setup
     public void setUp() throws IOException {
         Path root = Path.of(directory);
@@ -71,7 +73,7 @@ public class LogAppend {
         bare = new BareFile(root.resolve("bare"), EndlessLog.SEGMENT_BYTES, BATCH_BYTES);
     }
 
-    /** Deletes both. */
+    /** Deletes the log and the plain file. */
     @TearDown
     public void tearDown() throws IOException {
         log().close();
@@ -97,13 +99,16 @@ public class LogAppend {
         }
     }
 
-    /** A batch into the log: look at the allocation ({@code -prof gc}). */
+    /** Appends one batch to the log. Use {@code -prof gc} to see its allocations. */
     @Benchmark
     public void append() throws IOException {
         log().append();
     }
 
-    /** Batches into both by turns: the log reaches {@code bareNanos / logNanos} of the bare file's bytes a second. */
+    /**
+     * Writes batches alternately to the plain file and the log. The log's relative throughput is {@code bareNanos /
+     * logNanos}.
+     */
     @Benchmark
     public void byTurns(Turns turns) throws IOException {
         long begin = System.nanoTime();

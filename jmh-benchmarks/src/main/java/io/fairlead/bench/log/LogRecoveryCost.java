@@ -26,7 +26,7 @@ public final class LogRecoveryCost {
 
     private LogRecoveryCost() {}
 
-    /** Runs it. */
+    /** Runs the {@code write} or {@code open} command. */
     public static void main(String[] args) throws IOException {
         if (args.length < 2) {
             throw new IllegalArgumentException("write DIRECTORY GIGABYTES [ENTRY-BYTES], or open DIRECTORY");
@@ -68,7 +68,7 @@ public final class LogRecoveryCost {
             System.out.printf(
                     "opened %,d bytes, %,d entries in %.1f s: %,.0f MB/s%n",
                     log.sizeBytes(), last, seconds, log.sizeBytes() / 1e6 / seconds);
-            System.out.printf("heap: at most %,d MB used; of that stays ", peakHeap() >> 20);
+            System.out.printf("heap: peak %,d MB, retained ", peakHeap() >> 20);
             System.gc();
             Runtime runtime = Runtime.getRuntime();
             System.out.printf("%,d MB%n", (runtime.totalMemory() - runtime.freeMemory()) >> 20);
@@ -80,7 +80,7 @@ public final class LogRecoveryCost {
                     throw new IOException("entry " + index + " is missing");
                 }
             }
-            System.out.printf("reading any one entry: %.0f us%n", (System.nanoTime() - read) / 1e3 / seeks);
+            System.out.printf("random read of one entry: %.0f us%n", (System.nanoTime() - read) / 1e3 / seeks);
         }
     }
 

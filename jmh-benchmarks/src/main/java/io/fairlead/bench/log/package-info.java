@@ -1,4 +1,4 @@
-/** What the write-ahead log costs beside what the disk costs. */
+/** Benchmarks of the write-ahead log's overhead compared with raw disk writes. */
 @NullMarked
 package io.fairlead.bench.log;
 

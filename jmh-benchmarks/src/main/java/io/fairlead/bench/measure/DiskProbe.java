@@ -9,28 +9,32 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * How many times a second a disk makes 4 KiB durable. Virtual disks limit this: after a burst of syncs they fall to a
- * tenth of their speed, and what was measured then says nothing about who was measured.
+ * Measures how many 4 KiB writes a disk can sync per second, to detect throttling. After a burst of syncs, a virtual
+ * disk can drop to 10% of its speed, which makes benchmark results meaningless.
  */
 public final class DiskProbe {
     private static final int BLOCK_BYTES = 4096;
     private static final int BLOCKS = 64;
     private static final int BURSTS = 3;
     private static final int SYNCS = 50;
-    /** Below this part of the best probe, the disk counts as throttled. Noisy neighbours take less. */
+    /** The disk counts as throttled below this fraction of its best rate. Noisy neighbors cause smaller drops. */
     private static final double THROTTLED = 0.25;
 
     private final Path directory;
     private double best;
 
-    /** @param directory lies on the disk in question */
+    /**
+     * Creates a probe.
+     *
+     * @param directory a directory on the disk to measure
+     */
     public DiskProbe(Path directory) {
         this.directory = directory;
     }
 
     /**
-     * Writes and syncs a few times. Gives the rate of the best of three bursts, as what disturbs one of them is not what
-     * holds back a disk. Takes 30 ms on a fast disk, half a second on a slow one.
+     * Measures the sync rate as the best of three bursts, so that a brief disturbance is not mistaken for throttling.
+     * Takes 30 ms on a fast disk and 500 ms on a slow one.
      */
     public double syncsPerSecond() throws IOException {
         Files.createDirectories(directory);
@@ -63,20 +67,20 @@ public final class DiskProbe {
         return times;
     }
 
-    /** Takes a rate into account as one that the disk is capable of. */
+    /** Updates the best observed sync rate. */
     void observe(double syncsPerSecond) {
         best = Math.max(best, syncsPerSecond);
     }
 
-    /** Tells if a rate is that of a disk that is being held back, by the best one seen so far. */
+    /** Returns whether the rate is so far below the best observed rate that the disk must be throttled. */
     public boolean isThrottled(double syncsPerSecond) {
         return syncsPerSecond < best * THROTTLED;
     }
 
     /**
-     * Waits until the disk is no longer held back.
+     * Waits until the disk is no longer throttled.
      *
-     * @return false if it still was when patience ended
+     * @return false if it is still throttled after the timeout
      */
     public boolean awaitRecovery(long patienceMillis) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + patienceMillis * 1_000_000;

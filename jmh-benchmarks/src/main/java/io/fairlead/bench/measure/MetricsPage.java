@@ -9,16 +9,16 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** What a member tells of itself at {@code /metrics}. */
+/** Reads values from a member's {@code /metrics} endpoint. */
 public final class MetricsPage {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /** What lives long in a JVM's heap, and all that is in Go's; some of either may be garbage. */
+    /** Matches the metrics for a JVM's old generation and for Go's whole heap. Both can include garbage. */
     private static final Pattern HEAP = Pattern.compile(
             "jvm_memory_pool_used_bytes\\{pool=\"[^\"]*((Tenured|Old) Gen|Shenandoah).*|go_memstats_heap_alloc_bytes .*");
 
     private MetricsPage() {}
 
-    /** Reads the page of the member at this address. */
+    /** Fetches the metrics of the member at this address. */
     static String of(InetSocketAddress member) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + member.getHostString() + ":" + member.getPort() + "/metrics"))
@@ -31,7 +31,7 @@ public final class MetricsPage {
         return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
-    /** Whether a member says that it leads; it tells that to those who are no user, too. */
+    /** Returns whether the member reports itself as the leader. This works without authentication. */
     public static boolean leads(InetSocketAddress member) throws IOException, InterruptedException {
         return of(member).contains("\netcd_server_is_leader 1");
     }

@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What several processes used between two moments.
+ * The resource usage of a process during an interval.
  *
- * @param pid the process
- * @param userMicros CPU time in its own code
- * @param systemMicros CPU time in the kernel
- * @param residentBytes memory at the end
- * @param peakResidentBytes the most memory ever
+ * @param pid the process ID
+ * @param userMicros the user CPU time
+ * @param systemMicros the system CPU time
+ * @param residentBytes the resident memory at the end
+ * @param peakResidentBytes the peak resident memory since the process started
  */
 public record ProcessSample(long pid, long userMicros, long systemMicros, long residentBytes, long peakResidentBytes) {
-    /** CPU time, all of it. */
+    /** Returns the sum of user and system CPU time. */
     public long cpuMicros() {
         return userMicros + systemMicros;
     }
 
-    /** The usage of each process now. */
+    /** Reads the current resource usage of each process. */
     public static List<ProcessUsage> usages(List<Long> pids) throws IOException {
         List<ProcessUsage> usages = new ArrayList<>(pids.size());
         for (long pid : pids) {

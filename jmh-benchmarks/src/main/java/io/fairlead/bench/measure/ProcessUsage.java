@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What a process has used so far, as Linux counts it.
+ * The cumulative resource usage of a Linux process.
  *
- * @param userMicros CPU time in its own code; the kernel counts in steps of 10 ms
- * @param systemMicros CPU time in the kernel on its behalf
- * @param residentBytes memory it occupies now
- * @param peakResidentBytes the most memory it has ever occupied
+ * @param userMicros the user CPU time, with a resolution of 10 ms
+ * @param systemMicros the system CPU time
+ * @param residentBytes the current resident memory
+ * @param peakResidentBytes the peak resident memory
  */
 public record ProcessUsage(long userMicros, long systemMicros, long residentBytes, long peakResidentBytes) {
     /** Microseconds per clock tick of {@code /proc}: USER_HZ is 100 on every Linux that Java runs on. */
@@ -19,7 +19,7 @@ public record ProcessUsage(long userMicros, long systemMicros, long residentByte
 
     private static final Path PROC = Path.of("/proc");
 
-    /** CPU time, all of it. */
+    /** Returns the sum of user and system CPU time. */
     public long cpuMicros() {
         return userMicros + systemMicros;
     }
@@ -39,9 +39,9 @@ public record ProcessUsage(long userMicros, long systemMicros, long residentByte
     }
 
     /**
-     * Reads what stands in {@code /proc/PID/stat} and {@code /proc/PID/status}.
+     * Parses the contents of {@code /proc/PID/stat} and {@code /proc/PID/status}.
      *
-     * @throws IllegalArgumentException if it is not of the form that the manual describes
+     * @throws IllegalArgumentException if they do not have the format of proc(5)
      */
     static ProcessUsage parse(String stat, String status) {
         // The second field is the command's name in parentheses, which may itself contain blanks and parentheses.
@@ -53,7 +53,7 @@ public record ProcessUsage(long userMicros, long systemMicros, long residentByte
         if (fields.length < 13) {
             throw new IllegalArgumentException("stat is too short: " + stat);
         }
-        // fields[0] is the third one, the state; utime is the 14th, stime the 15th.
+        // The array starts at field 3 of the stat file; utime is field 14 and stime is field 15.
         long user = Long.parseLong(fields[11]) * MICROS_PER_TICK;
         long system = Long.parseLong(fields[12]) * MICROS_PER_TICK;
         return new ProcessUsage(user, system, kibibytes(status, "VmRSS:"), kibibytes(status, "VmHWM:"));

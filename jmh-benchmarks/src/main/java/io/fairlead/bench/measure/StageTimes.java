@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a member's writes spend their time, from the histograms on its metrics page. */
+/** The time that a member's writes spend in each stage, parsed from its Prometheus histograms. */
 public final class StageTimes {
     private static final Pattern SAMPLE = Pattern.compile(
             "(fairlead_stage_seconds|etcd_disk_wal_fsync_duration_seconds)_(bucket|sum|count)(?:\\{(.*)})? (\\S+)");
@@ -20,13 +20,15 @@ public final class StageTimes {
         this.stages = stages;
     }
 
-    /** One stage: how often, how long in all, and counts by upper bound in seconds. */
+    /**
+     * The histogram of one stage: the sample count, the total time, and cumulative counts by upper bound in seconds.
+     */
     public static final class Histogram {
         private double count;
         private double seconds;
         private final TreeMap<Double, Double> upTo = new TreeMap<>();
 
-        /** How many were observed. */
+        /** Returns the number of samples. */
         public double count() {
             return count;
         }
@@ -36,7 +38,10 @@ public final class StageTimes {
             return count == 0 ? 0 : seconds / count * 1e6;
         }
 
-        /** A bound in microseconds that this share of all did not exceed: the end of a bucket, so up to twice too much. */
+        /**
+         * Returns an upper bound for the given quantile, in microseconds. It is a bucket boundary, so it can be up to
+         * twice the true value.
+         */
         public double boundMicros(double share) {
             for (Map.Entry<Double, Double> bucket : upTo.entrySet()) {
                 if (bucket.getValue() >= share * count) {
@@ -55,7 +60,7 @@ public final class StageTimes {
         }
     }
 
-    /** Reads the page of the member at this address. */
+    /** Fetches the stage histograms of the member at this address. */
     public static StageTimes of(InetSocketAddress member) throws IOException, InterruptedException {
         return parse(MetricsPage.of(member));
     }
@@ -94,7 +99,7 @@ public final class StageTimes {
         return text.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
     }
 
-    /** What was observed since another reading, by stage. */
+    /** Returns each stage's histogram of the samples since an earlier reading. */
     public Map<String, Histogram> since(StageTimes before) {
         Map<String, Histogram> difference = new LinkedHashMap<>();
         stages.forEach((stage, histogram) ->

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** CPU time of a process by kind of thread: where the time of an operation goes. */
+/** Reads the CPU time of a process by thread type. */
 public final class ThreadUsage {
     private ThreadUsage() {}
 
     /**
-     * CPU time in microseconds by kind of thread, names without their numbers. The kernel counts in steps of 10 ms and
-     * keeps 15 characters of a name.
+     * Returns the CPU time in microseconds by thread name, ignoring numbers in the names. The kernel has a resolution
+     * of 10 ms and truncates names to 15 characters.
      */
     public static Map<String, Long> of(long pid) throws IOException {
         Map<String, Long> byKind = new TreeMap<>();
@@ -27,20 +27,23 @@ public final class ThreadUsage {
                     String stat = new String(Files.readAllBytes(task.resolve("stat")), StandardCharsets.ISO_8859_1);
                     byKind.merge(kind(stat), ProcessUsage.parse(stat, "").cpuMicros(), Long::sum);
                 } catch (NoSuchFileException e) {
-                    // It ended meanwhile.
+                    // The thread has exited since the directory was listed.
                 }
             }
         }
         return byKind;
     }
 
-    /** The name in a {@code stat}, without what tells a thread from its likes. */
+    /**
+     * Extracts the thread name from a {@code stat} file, and replaces its numbers so that all threads of a pool have
+     * the same name.
+     */
     static String kind(String stat) {
         String name = stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
         return name.replaceAll("[0-9]+", "N");
     }
 
-    /** The usage of each process. */
+    /** Reads the CPU time by thread type for each process. */
     public static List<Map<String, Long>> usages(List<Long> pids) throws IOException {
         Map<Long, Map<String, Long>> all = new LinkedHashMap<>();
         for (long pid : pids) {
@@ -49,7 +52,7 @@ public final class ThreadUsage {
         return List.copyOf(all.values());
     }
 
-    /** What was used between two moments, by kind of thread, the busiest first. */
+    /** Returns the CPU time between two readings by thread type, in descending order. */
     public static Map<String, Long> between(Map<String, Long> before, Map<String, Long> after) {
         Map<String, Long> result = new LinkedHashMap<>();
         after.entrySet().stream()

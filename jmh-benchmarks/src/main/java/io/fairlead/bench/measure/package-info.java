@@ -1,7 +1,7 @@
 /**
- * Measures processes and disks from outside: CPU time and memory from {@code /proc}, how fast a disk syncs.
+ * Measures processes and disks externally: CPU time and memory from {@code /proc}, and the disk's sync rate.
  *
- * <p>Objects here belong to the thread that made them.
+ * <p>The classes are not thread-safe.
  */
 @NullMarked
 package io.fairlead.bench.measure;

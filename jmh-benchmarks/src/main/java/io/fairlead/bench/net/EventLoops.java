@@ -10,7 +10,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.TimeUnit;
 
-/** Event loops with the sockets that fit them: epoll where there is one. */
+/** An event loop group with its matching socket type. It uses epoll if available, otherwise NIO. */
 public final class EventLoops implements AutoCloseable {
     private final EventLoopGroup group;
     private final Class<? extends SocketChannel> channelType;
@@ -23,7 +23,6 @@ public final class EventLoops implements AutoCloseable {
         channelType = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
-    /** The loops. */
     public EventLoopGroup group() {
         return group;
     }

@@ -1,7 +1,7 @@
 /**
- * Event loops and their sockets.
+ * Creates the Netty event loops of the load generator.
  *
- * <p>Objects here belong to the thread that made them.
+ * <p>The classes are not thread-safe.
  */
 @NullMarked
 package io.fairlead.bench.net;

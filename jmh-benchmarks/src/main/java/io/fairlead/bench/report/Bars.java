@@ -3,7 +3,7 @@ package io.fairlead.bench.report;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Horizontal bars as SVG, in groups: one group per question, one bar per system. */
+/** A horizontal SVG bar chart, with one group of bars per benchmark case and one bar per system. */
 public final class Bars {
     private static final int WIDTH = 760;
     private static final int LABELS = 210;
@@ -13,15 +13,19 @@ public final class Bars {
     private final String title;
     private final List<Group> groups = new ArrayList<>();
 
-    /** A question and the answers. */
+    /** A benchmark case and the value for each system. */
     private record Group(String name, List<String> systems, List<Double> values) {}
 
-    /** @param title with the unit, and which direction is good */
+    /**
+     * Creates an empty chart.
+     *
+     * @param title the title, which should state the unit and whether lower or higher is better
+     */
     public Bars(String title) {
         this.title = title;
     }
 
-    /** Starts a group. */
+    /** Starts a new group of bars. */
     public Bars group(String name) {
         groups.add(new Group(name, new ArrayList<>(), new ArrayList<>()));
         return this;
@@ -35,7 +39,7 @@ public final class Bars {
         return this;
     }
 
-    /** Draws. Every group has a scale of its own. */
+    /** Renders the chart. Each group of bars has its own scale. */
     public String toSvg() {
         int bars = groups.stream().mapToInt(group -> group.values.size()).sum();
         StringBuilder out = new StringBuilder();

@@ -35,14 +35,14 @@ public final class Chart {
     }
 
     /**
-     * An axis.
+     * An axis of the chart.
      *
-     * @param label what it shows, with the unit
-     * @param logarithmic whether equal distances are equal ratios
+     * @param label the axis label, including the unit
+     * @param logarithmic whether the scale is logarithmic
      */
     public record Axis(String label, boolean logarithmic) {}
 
-    /** An empty chart. */
+    /** Creates an empty chart. */
     public Chart(String title, Axis x, Axis y) {
         this.title = title;
         this.x = x;
@@ -55,7 +55,7 @@ public final class Chart {
         return this;
     }
 
-    /** Draws. */
+    /** Renders the chart as an SVG document. */
     public String toSvg() {
         Scale horizontal = scale(x, true, LEFT, WIDTH - RIGHT);
         Scale vertical = scale(y, false, HEIGHT - BOTTOM, TOP);

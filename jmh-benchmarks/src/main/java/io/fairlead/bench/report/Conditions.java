@@ -12,11 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Under what conditions a result came about: what makes it worth comparing with another. */
+/** Records the environment of a benchmark run, so that readers can tell whether two results are comparable. */
 public final class Conditions {
     private Conditions() {}
 
-    /** Machine, system, JDK, flags, commit and time. */
+    /** Returns the current hardware, operating system, JDK, JVM flags, Git commit and time. */
     public static Map<String, Object> now() {
         Map<String, Object> conditions = new LinkedHashMap<>();
         conditions.put("date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
@@ -53,7 +53,7 @@ public final class Conditions {
                 }
             }
         } catch (IOException e) {
-            // Not Linux: then it is unknown.
+            // The file exists only on Linux; elsewhere the value is unknown.
         }
         return "unknown";
     }

@@ -3,12 +3,12 @@ package io.fairlead.bench.report;
 import java.util.List;
 import java.util.Map;
 
-/** A page that needs nothing from elsewhere: text, tables and charts in one file. */
+/** Builds a self-contained HTML page with text, tables and charts. */
 public final class HtmlPage {
     private final StringBuilder body = new StringBuilder();
     private final String title;
 
-    /** An empty page. */
+    /** Creates an empty page. */
     public HtmlPage(String title) {
         this.title = title;
     }
@@ -25,7 +25,7 @@ public final class HtmlPage {
         return this;
     }
 
-    /** Adds a table with a head. */
+    /** Adds a table with a header row. */
     public HtmlPage table(List<String> head, List<List<String>> rows) {
         body.append("<table>\n<tr>");
         head.forEach(cell -> body.append("<th>").append(Svg.escape(cell)).append("</th>"));
@@ -45,13 +45,13 @@ public final class HtmlPage {
         return this;
     }
 
-    /** Adds a drawing. */
+    /** Adds an SVG image. */
     public HtmlPage svg(String svg) {
         body.append("<figure>\n").append(svg).append("</figure>\n");
         return this;
     }
 
-    /** The whole page. */
+    /** Renders the complete HTML document. */
     public String toHtml() {
         return "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>"
                 + Svg.escape(title)

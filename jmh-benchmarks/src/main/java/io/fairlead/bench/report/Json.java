@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads JSON, as maps, lists, strings, numbers, booleans and null. For results of our own only: it is small,
- * not fast.
+ * Writes and parses JSON as maps, lists, strings, numbers, booleans and null. It is a minimal implementation, meant
+ * only for benchmark result files.
  */
 public final class Json {
     private final String text;
@@ -91,22 +91,22 @@ public final class Json {
     }
 
     /**
-     * Reads a value.
+     * Parses a JSON value.
      *
-     * @throws IllegalArgumentException naming the position of what is wrong
+     * @throws IllegalArgumentException if the text is invalid; the message gives the position
      */
     public static @Nullable Object parse(String text) {
         Json json = new Json(text);
         Object value = json.value();
         json.skipBlanks();
         if (json.at < text.length()) {
-            throw json.wrong("something behind the value");
+            throw json.wrong("unexpected text after the value");
         }
         return value;
     }
 
-    /** Reads an object. */
-    @SuppressWarnings("unchecked") // Keys of what this class reads are strings.
+    /** Parses a JSON object. */
+    @SuppressWarnings("unchecked") // Parsed objects always have string keys.
     public static Map<String, @Nullable Object> parseObject(String text) {
         if (parse(text) instanceof Map<?, ?> map) {
             return (Map<String, @Nullable Object>) map;
@@ -144,7 +144,7 @@ public final class Json {
         try {
             return Double.valueOf(word);
         } catch (NumberFormatException e) {
-            throw wrong("'" + word + "' is no value");
+            throw wrong("'" + word + "' is not a valid value");
         }
     }
 

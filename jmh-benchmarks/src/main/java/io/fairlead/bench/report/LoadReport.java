@@ -19,18 +19,17 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 
-/** One run of the load generator, for people, for programs, and as a page. */
+/** Reports the result of a load run as text, JSON or HTML. */
 public final class LoadReport {
     private static final double NANOS_PER_MICRO = 1000.0;
 
     private final LoadResult result;
 
-    /** A report of one run. */
     public LoadReport(LoadResult result) {
         this.result = result;
     }
 
-    /** What was done, in a line. */
+    /** Returns a one-line description of a load plan. */
     public static String describe(LoadPlan plan) {
         String loop = plan.isOpen()
                 ? String.format(
@@ -50,7 +49,7 @@ public final class LoadReport {
                 plan.connections());
     }
 
-    /** Prints what people want to know. */
+    /** Prints a human-readable summary. */
     public void print(PrintStream out) {
         Recorder recorder = result.recorder();
         Histogram total = recorder.total();
@@ -62,7 +61,12 @@ public final class LoadReport {
             mix.keySet().forEach(op -> line(out, "  " + op.label(), "%s", latencies(recorder.histogram(op))));
         }
         line(out, "longest gap", "%s", time(recorder.longestGapNanos()));
-        line(out, "errors", "%,d%s", recorder.errorCount(), result.undrained() ? ", and calls that never ended" : "");
+        line(
+                out,
+                "errors",
+                "%,d%s",
+                recorder.errorCount(),
+                result.undrained() ? ", and some requests never completed" : "");
         recorder.errors().forEach((error, count) -> out.printf(Locale.ROOT, "    %,d x %s%n", count, error));
         if (recorder.notFound() > 0) {
             line(out, "not found", "%,d reads found no key; --fill writes them all first", recorder.notFound());
@@ -73,9 +77,9 @@ public final class LoadReport {
         if (!result.processes().isEmpty()) {
             printCpu(out);
         }
-        line(out, "this load", "%.2f us/op", result.perOp(result.ownCpuMicros()));
+        line(out, "client CPU", "%.2f us/op", result.perOp(result.ownCpuMicros()));
         if (result.plan().isOpen()) {
-            line(out, "sent late by", "%s", latencies(recorder.lateness()));
+            line(out, "send delay", "%s", latencies(recorder.lateness()));
         }
     }
 
@@ -102,7 +106,7 @@ public final class LoadReport {
         }
         line(
                 out,
-                "servers' CPU",
+                "server CPU",
                 "%.1f us/op (%.1f user + %.1f system)",
                 result.cpuMicrosPerOp(),
                 result.perOp(user),
@@ -111,7 +115,7 @@ public final class LoadReport {
             line(
                     out,
                     "  pid " + process.pid(),
-                    "%.1f us/op (%.1f + %.1f), %,d MiB resident, %,d at most",
+                    "%.1f us/op (%.1f + %.1f), %,d MiB resident, %,d MiB peak",
                     result.perOp(process.cpuMicros()),
                     result.perOp(process.userMicros()),
                     result.perOp(process.systemMicros()),
@@ -154,7 +158,7 @@ public final class LoadReport {
         return String.format(Locale.ROOT, nanos < 100_000_000 ? "%.2f ms" : "%.0f ms", nanos / 1e6);
     }
 
-    /** The numbers, for {@link Json}. */
+    /** Returns the results as a map that {@link Json} can write. */
     public Map<String, Object> toJson() {
         Recorder recorder = result.recorder();
         LoadPlan plan = result.plan();
@@ -237,7 +241,7 @@ public final class LoadReport {
         try (PrintStream out = new PrintStream(
                 Files.newOutputStream(directory.resolve("latency.hlog")), false, StandardCharsets.UTF_8)) {
             HistogramLogWriter log = new HistogramLogWriter(out);
-            log.outputComment("latencies in nanoseconds, by the second in which the answers came");
+            log.outputComment("latencies in nanoseconds, one histogram per second, by response time");
             log.outputLogFormatVersion();
             log.outputLegend();
             List<Histogram> intervals = result.recorder().intervals();
@@ -254,7 +258,7 @@ public final class LoadReport {
         facts.put("latency", latencies(result.recorder().total()));
         facts.put("errors", result.recorder().errorCount());
         if (!result.processes().isEmpty()) {
-            facts.put("servers' CPU", String.format(Locale.ROOT, "%.1f us/op", result.cpuMicrosPerOp()));
+            facts.put("server CPU", String.format(Locale.ROOT, "%.1f us/op", result.cpuMicrosPerOp()));
         }
         return new HtmlPage(describe(result.plan()))
                 .facts(facts)
@@ -302,8 +306,8 @@ public final class LoadReport {
             seconds[i] = i + 0.5;
             counts[i] = intervals.get(i).getTotalCount();
         }
-        return new Chart("answers", new Chart.Axis("seconds", false), new Chart.Axis("answers in that second", false))
-                .line("answers per second", seconds, counts);
+        return new Chart("throughput", new Chart.Axis("seconds", false), new Chart.Axis("responses per second", false))
+                .line("successful responses", seconds, counts);
     }
 
     private Chart overTime() {

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Draws what {@code compare}, {@code many}, {@code embedded}, {@code registry} and {@code failover} wrote with {@code --out}. */
+/** Draws charts from the result files that the {@code bench} subcommands write with {@code --out}. */
 public final class ResultCharts {
-    private static final String CPU = "CPU per operation, microseconds: less is better";
+    private static final String CPU = "CPU per operation, microseconds: lower is better";
 
-    private static final String P99 = "99 % of the answers within, microseconds: less is better";
+    private static final String P99 = "p99 latency, microseconds: lower is better";
 
     private ResultCharts() {}
 
     /**
-     * The chart of one file of results, medians over its rounds.
+     * Returns an SVG chart of a result file, using the medians across rounds.
      *
-     * @throws IllegalArgumentException if it is not a file of results
+     * @throws IllegalArgumentException if the file has an unknown kind
      */
     public static String draw(Map<String, @Nullable Object> results) {
         String kind = String.valueOf(results.get("kind"));
@@ -72,7 +72,7 @@ public final class ResultCharts {
         return new Chart(
                         "Leader killed: time without a write",
                         new Chart.Axis("milliseconds", false),
-                        new Chart.Axis("% of the kills at most so long", false))
+                        new Chart.Axis("% of failovers (cumulative)", false))
                 .line(String.valueOf(results.get("product")), gaps, share)
                 .toSvg();
     }

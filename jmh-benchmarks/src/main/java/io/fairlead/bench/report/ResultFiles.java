@@ -7,11 +7,11 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Files that benchmarks leave, and those that they do not. */
+/** Writes result files and deletes the temporary data of benchmarks. */
 public final class ResultFiles {
     private ResultFiles() {}
 
-    /** Writes a result, making the directory it belongs into. */
+    /** Writes a JSON file, creating its parent directories if necessary. */
     public static void writeJson(Path file, @Nullable Object json) throws IOException {
         Path parent = file.toAbsolutePath().getParent();
         if (parent != null) {
@@ -20,7 +20,7 @@ public final class ResultFiles {
         Files.writeString(file, Json.write(json));
     }
 
-    /** Deletes a directory with all that is in it, if it exists. */
+    /** Deletes a directory recursively, if it exists. */
     public static void deleteAll(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;

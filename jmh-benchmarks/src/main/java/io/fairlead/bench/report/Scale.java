@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Maps values to positions on a page.
+ * Maps values to coordinates along a chart axis.
  *
  * @param min the value at {@code from}
  * @param max the value at {@code to}
- * @param from a position
- * @param to the position at the other end
- * @param logarithmic whether equal distances are equal ratios
+ * @param from the coordinate of the start of the axis
+ * @param to the coordinate of the end of the axis
+ * @param logarithmic whether the scale is logarithmic
  */
 record Scale(double min, double max, double from, double to, boolean logarithmic) {
     private static final int TICKS = 6;
 
-    /** Where a value stands. */
+    /** Returns the coordinate of a value. */
     double at(double value) {
         double span = part(max) - part(min);
         return span == 0 ? from : from + (part(Math.max(value, min)) - part(min)) / span * (to - from);
@@ -25,7 +25,7 @@ record Scale(double min, double max, double from, double to, boolean logarithmic
         return logarithmic ? Math.log10(value) : value;
     }
 
-    /** Round values to be marked. */
+    /** Returns round values for the axis ticks. */
     List<Double> ticks() {
         List<Double> ticks = new ArrayList<>();
         if (logarithmic) {
@@ -41,7 +41,7 @@ record Scale(double min, double max, double from, double to, boolean logarithmic
         return ticks;
     }
 
-    /** The next of 1, 2 and 5 times a power of ten. */
+    /** Rounds a step up to 1, 2 or 5 times a power of ten. */
     static double roundStep(double step) {
         if (!(step > 0)) {
             return 1;

@@ -50,7 +50,7 @@ final class Svg {
                 colour));
     }
 
-    /** A number as short as it can be read. */
+    /** Formats a number compactly, for example as "45.6 k". */
     static String number(double value) {
         double size = Math.abs(value);
         if (size >= 1e6) {

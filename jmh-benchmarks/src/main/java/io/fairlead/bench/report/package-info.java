@@ -1,7 +1,7 @@
 /**
- * Writes results: JSON, HdrHistogram's own formats, and pages with charts that need nothing from elsewhere.
+ * Writes results as JSON, HdrHistogram files, and self-contained HTML pages with charts.
  *
- * <p>Objects here belong to the thread that made them.
+ * <p>The classes are not thread-safe.
  */
 @NullMarked
 package io.fairlead.bench.report;

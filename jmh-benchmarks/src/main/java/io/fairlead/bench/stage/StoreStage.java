@@ -33,7 +33,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The store: what the applier does with a batch of puts, and what a read costs. Random keys of 16 bytes, values of 256. */
+/** Measures batched puts and reads in the key-value store, with random 16-byte keys and 256-byte values. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -74,7 +74,7 @@ public class StoreStage {
         return Objects.requireNonNull(machine);
     }
 
-    /** Closes it and deletes its files. */
+    /** Closes the store and deletes its files. */
     @TearDown
     public void close() throws IOException {
         machine().close();
@@ -87,7 +87,7 @@ public class StoreStage {
         return new Command(++index, 1, KvCommand.encode(KvCommand.Kind.PUT, KvCommand.Origin.NONE, request), true);
     }
 
-    /** A put, as one of a batch of 32; making the command has its share. */
+    /** Measures one put in a batch of 32, including the encoding of its command. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public List<Command> put() {
@@ -99,7 +99,7 @@ public class StoreStage {
         return batch;
     }
 
-    /** One key. */
+    /** Reads one random key. */
     @Benchmark
     public KvResult get() {
         return machine()
@@ -109,7 +109,7 @@ public class StoreStage {
                         .build());
     }
 
-    /** The first hundred keys of a range that has thousands. */
+    /** Reads the first 100 keys of a range with thousands of keys. */
     @Benchmark
     public KvResult range() {
         return machine()
@@ -121,7 +121,7 @@ public class StoreStage {
                         .build());
     }
 
-    /** The last hundred changes, read and made into events, as a watcher that lags behind is told them. */
+    /** Reads the last 100 changes as events, as a lagging watcher does. */
     @Benchmark
     public int changes() {
         int[] events = new int[1];

@@ -1,4 +1,4 @@
-/** JMH benchmarks of the stages that a request passes, each by itself. */
+/** JMH benchmarks of individual stages of request processing. */
 @NullMarked
 package io.fairlead.bench.stage;
 

@@ -30,7 +30,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What does it cost to turn a message into a frame, and a frame into a message, checksums included? */
+/** Measures the cost of encoding and decoding a message, including checksums. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -40,7 +40,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class FrameCodec {
     private static final int MAX_FRAME_BYTES = 64 << 20;
 
-    /** Entries of 256 bytes in an AppendEntries; 0 stands for its reply. */
+    /** The number of 256-byte entries in the AppendEntries request; 0 measures its response instead. */
     @Param({"0", "1", "64"})
     public int entries;
 
@@ -76,7 +76,7 @@ public class FrameCodec {
         frame.release();
     }
 
-    /** A message into an outgoing buffer. */
+    /** Encodes a message into an outbound buffer. */
     @Benchmark
     public int encode() {
         out.clear();
@@ -84,7 +84,7 @@ public class FrameCodec {
         return out.readableBytes();
     }
 
-    /** The same message out of a socket's buffer. */
+    /** Decodes a message from a socket buffer. */
     @Benchmark
     public @Nullable RaftMessage decode() {
         frame.readerIndex(0);

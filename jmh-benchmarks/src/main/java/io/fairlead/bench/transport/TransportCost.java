@@ -20,12 +20,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Sends AppendEntries from one member to another over loopback, each answered at once, and prints what a pair of
- * messages costs: processor time of the whole process (both members), round trips, messages per flush.
+ * Measures AppendEntries round trips between two members over loopback. It prints the CPU time of both members per
+ * round trip, the latency, and the messages per flush.
  *
- * <p>Usage: {@code TransportCost [seconds [entries-per-message [bytes-per-entry]]]}. Each depth runs twice: "loop"
- * sends the next message where the answer arrives, as a chain on the event loops; "thread" sends from a thread of its
- * own that waits for answers, as a consensus thread does.
+ * <p>Usage: {@code TransportCost [seconds [entries-per-message [bytes-per-entry]]]}. Each concurrency level runs twice:
+ * "loop" sends the next request from the event loop that received a response, and "thread" sends it from a separate
+ * thread, as a consensus thread does.
  */
 public final class TransportCost {
     private static final int[] DEPTHS = {1, 8, 64, 1024};
@@ -43,7 +43,7 @@ public final class TransportCost {
         this.entries = List.copyOf(list);
     }
 
-    /** Runs it. */
+    /** Runs the benchmark and prints a table of results. */
     public static void main(String[] args) throws InterruptedException {
         int seconds = args.length > 0 ? Integer.parseInt(args[0]) : 3;
         int entriesPerMessage = args.length > 1 ? Integer.parseInt(args[1]) : 1;
@@ -72,7 +72,7 @@ public final class TransportCost {
                 LockSupport.parkNanos(1_000_000);
             }
             sender.start(leader);
-            sender.measure(seconds); // warm-up
+            sender.measure(seconds); // Warm up and discard the result.
             OperatingSystemMXBean process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
             NettyTransportStats before = leader.stats();
             long cpu = process.getProcessCpuTime();
@@ -98,7 +98,7 @@ public final class TransportCost {
                 NettyTransportConfig.builder(1, memberId, "127.0.0.1:0").build());
     }
 
-    /** Answers everything where it arrives. */
+    /** Acknowledges every request immediately on the event loop. */
     private record Follower(Transport transport) implements Transport.Receiver {
         @Override
         public void onMessage(long groupId, RaftMessage message) {
@@ -121,7 +121,7 @@ public final class TransportCost {
         public void onUnreachable(long memberId) {}
     }
 
-    /** Keeps a number of messages under way. */
+    /** Keeps a fixed number of requests in flight. */
     private abstract class Sender implements Transport.Receiver {
         final int depth;
         private volatile Histogram histogram = newHistogram();
@@ -140,7 +140,7 @@ public final class TransportCost {
             return new AppendEntries(1, 2, 1, EntryId.ZERO, 0, 0, System.nanoTime(), entries);
         }
 
-        /** Collects round trips for a while. */
+        /** Records round-trip times for the given number of seconds. */
         final Histogram measure(int forSeconds) throws InterruptedException {
             histogram = newHistogram();
             Thread.sleep(forSeconds * 1000L);
@@ -165,7 +165,7 @@ public final class TransportCost {
         }
     }
 
-    /** Sends the next message where an answer arrives. */
+    /** Sends the next request from the event loop that received a response. */
     private final class LoopSender extends Sender {
         private volatile Transport transport = NO_TRANSPORT;
 
@@ -192,7 +192,7 @@ public final class TransportCost {
         }
     }
 
-    /** Sends from a thread that waits for answers. */
+    /** Sends requests from a separate thread that waits for responses. */
     private final class ThreadSender extends Sender {
         private final Semaphore free;
         private volatile boolean stopped;

@@ -1,4 +1,4 @@
-/** What the transport between members costs: frames as bytes, and messages over loopback sockets. */
+/** Benchmarks of the transport between members: frame encoding, and messaging over loopback sockets. */
 @NullMarked
 package io.fairlead.bench.transport;
 

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session of ZooKeeper: requests are answered in their order. A write of a node that does not exist creates it; a
- * linearizable read is {@code sync} and a read, as ZooKeeper's reads alone are local ones.
+ * A ZooKeeper session, in which responses arrive in request order. Writing a missing node creates it. A linearizable
+ * read is a {@code sync} followed by a read, because ZooKeeper serves reads locally.
  *
- * <p><b>Threads:</b> the channel's event loop.
+ * <p><b>Threads:</b> confined to the channel's event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What fails in a channel closes it, and that is noticed.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the channel, which is handled.
 final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int CREATE = 1;
     private static final int GET_DATA = 4;
@@ -43,7 +43,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean closed;
     private int xid;
 
-    /** A request under way; the call is null if nobody waits for this part of it. */
+    /** An in-flight request. The call is null for a {@code sync}, whose response is ignored. */
     private record Pending(
             int type,
             long key,
@@ -142,7 +142,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        // Protocol 0, no transaction seen, no session yet, an empty password, no read-only server.
+        // The connect request: protocol version 0, no last zxid, no session ID, an empty password, and not read-only.
         out().writeInt(45).writeInt(0).writeLong(0).writeInt(TIMEOUT_MILLIS).writeLong(0);
         string(new byte[16], out());
         out().writeBoolean(false);
@@ -169,7 +169,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> {
         frame.skipBytes(8);
         int error = frame.readInt();
         if (answered < 0) {
-            return; // A ping or an event.
+            return; // Ignore ping responses and watch events.
         }
         Pending head = pending.remove();
         Call call = head.call;

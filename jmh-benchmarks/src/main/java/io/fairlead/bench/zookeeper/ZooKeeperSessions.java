@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Opens sessions with ZooKeeper servers. A session that breaks stays broken. */
+/** Opens sessions with ZooKeeper servers. A session does not reconnect after a failure. */
 public final class ZooKeeperSessions implements SessionFactory {
     private static final int MAX_FRAME_BYTES = 4 << 20;
 
@@ -27,9 +27,11 @@ public final class ZooKeeperSessions implements SessionFactory {
     private final Workload workload;
 
     /**
-     * @param channelType fits the event loops
-     * @param endpoints where the servers are; sessions are spread over them
-     * @param workload shapes the requests
+     * Creates a session factory.
+     *
+     * @param channelType the channel class that matches the event loops
+     * @param endpoints the server addresses, over which sessions are distributed
+     * @param workload the workload that defines the requests
      */
     public ZooKeeperSessions(
             Class<? extends SocketChannel> channelType, List<InetSocketAddress> endpoints, Workload workload) {
@@ -39,7 +41,7 @@ public final class ZooKeeperSessions implements SessionFactory {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The connection's own future has the outcome.
+    @SuppressWarnings("FutureReturnValueIgnored") // The returned future reports the result.
     public CompletionStage<Session> open(EventLoop loop, int number) {
         ZooKeeperConnection connection = new ZooKeeperConnection(workload.keyBytes(), workload.valueBytes());
         CompletableFuture<Session> opened = new CompletableFuture<>();
@@ -88,7 +90,7 @@ public final class ZooKeeperSessions implements SessionFactory {
         }
 
         @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for it.
+        @SuppressWarnings("FutureReturnValueIgnored") // Callers do not wait for the channel to close.
         public void close() {
             channel.close();
         }

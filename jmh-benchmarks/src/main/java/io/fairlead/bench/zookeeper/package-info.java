@@ -1,7 +1,7 @@
 /**
- * ZooKeeper's client protocol, as far as the load needs it.
+ * The subset of ZooKeeper's client protocol that the load generator needs.
  *
- * <p>Everything here belongs to the event loop of its connection.
+ * <p>Each object is confined to the event loop of its connection.
  */
 @NullMarked
 package io.fairlead.bench.zookeeper;

@@ -41,7 +41,7 @@ class WritersTest {
         loop.execute(() -> third.onAnswer(true));
     }
 
-    /** Hands its calls to the test. */
+    /** A session that passes each call to the test, which completes it. */
     private final class ByHand implements Session {
         @Override
         public void issue(Operation operation, long key, Call call) {

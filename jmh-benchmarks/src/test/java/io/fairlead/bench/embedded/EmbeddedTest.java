@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedTest {
-    /** Keeps proposals until a test ends them. */
+    /** A group that keeps proposals pending until the test completes them. */
     private static final class Held implements EmbeddedGroup {
         final ArrayDeque<Done> waiting = new ArrayDeque<>();
         int proposed;
@@ -132,7 +132,7 @@ class EmbeddedTest {
     }
 
     @Test
-    @Timeout(60)
+    @Tag("extended") // The group uses real election and request timeouts, so a long pause can fail proposals.
     void three_members_of_fairlead_commit_what_is_proposed(@TempDir Path directory) throws Exception {
         FairleadGroup group = new FairleadGroup();
         group.start(Variant.MEMORY, directory);

@@ -277,7 +277,7 @@ class GrpcConnectionTest {
                 message(new ProtoWriter().number(2, 1).number(3, 1)),
                 message(new ProtoWriter().number(2, 1).message(11, written).message(11, deleted)));
 
-        while (all.isReadable()) { // Frames end anywhere in a message.
+        while (all.isReadable()) { // A frame boundary can fall anywhere in a message.
             receive(Frames.DATA, 0, 1, all.readRetainedSlice(Math.min(7, all.readableBytes())));
         }
         channel.close().syncUninterruptibly();

@@ -52,8 +52,8 @@ class DriverTest {
             Recorder recorder = loop.finish(3 * SECOND);
 
             Histogram latencies = recorder.histogram(Operation.PUT);
-            // Only ten could be sent during the stall, but all that were due in it waited for its end: 250 ms on
-            // average.
+            // Only 10 requests were sent during the stall, but every request that was due in it waited for its end, 250
+            // ms on average.
             assertThat(latencies.getMaxValue()).isCloseTo(500 * MS, withPercentage(1));
             assertThat(countAbove(latencies, 100 * MS)).isGreaterThan(390);
             assertThat(recorder.lateness().getMaxValue()).isGreaterThan(450 * MS);

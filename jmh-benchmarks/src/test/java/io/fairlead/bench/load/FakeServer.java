@@ -2,7 +2,7 @@ package io.fairlead.bench.load;
 
 import java.util.ArrayDeque;
 
-/** Answers after a fixed time, except while it stalls; then everything waits for the end of the stall. */
+/** A simulated server that responds after a fixed delay. During a stall, all responses wait until the stall ends. */
 final class FakeServer implements Session {
     private final VirtualTimer timer;
     private final long serviceNanos;

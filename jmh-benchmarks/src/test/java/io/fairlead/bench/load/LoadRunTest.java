@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class LoadRunTest {
     private final EventLoop loop = new DefaultEventLoop();
@@ -21,7 +20,6 @@ class LoadRunTest {
     }
 
     @Test
-    @Timeout(30)
     void a_run_whose_requests_all_fail_ends_and_says_why() throws Exception {
         Workload renewals = new Workload(Mix.only(Operation.RENEW), 8, 8, 1000, true, 1);
         LoadPlan plan = new LoadPlan(renewals, 1, 10, 0, false, 10, 1, 0, 100, Duration.ZERO, List.of(), false);

@@ -2,7 +2,7 @@ package io.fairlead.bench.load;
 
 import java.util.PriorityQueue;
 
-/** Time that passes when a test says so. */
+/** A timer whose clock advances only when the test moves it. */
 final class VirtualTimer implements Timer {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private long now;
@@ -25,7 +25,7 @@ final class VirtualTimer implements Timer {
         tasks.add(new Task(now + Math.max(0, delayNanos), number++, task));
     }
 
-    /** Runs what is due up to {@code until}. */
+    /** Advances the clock to {@code until}, running all tasks that become due. */
     void runUntil(long until) {
         while (!tasks.isEmpty() && tasks.peek().at <= until) {
             Task next = tasks.remove();

@@ -78,7 +78,7 @@ class WatchersTest {
         loop.submit(() -> watch.onEvent(writtenNanos)).sync();
     }
 
-    /** Lets everybody watch, or nobody. */
+    /** A session that either accepts or rejects all watch requests. */
     private final class Watched implements Session {
         @Override
         public void issue(Operation operation, long key, Call call) {

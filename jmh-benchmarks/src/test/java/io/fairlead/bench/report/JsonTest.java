@@ -46,6 +46,6 @@ class JsonTest {
                 .withMessageContaining("end");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Json.parse("[1] 2"))
-                .withMessageContaining("behind");
+                .withMessageContaining("after the value");
     }
 }

@@ -10,7 +10,7 @@ public final class Await {
 
     private Await() {}
 
-    /** The number of the first of {@code count} members that says that it leads. */
+    /** Waits until one of {@code count} members reports itself as the leader, and returns its index. */
     public static int leader(int count, IntFunction<Boolean> leads) throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         while (System.nanoTime() < deadline) {
@@ -24,7 +24,7 @@ public final class Await {
         throw new TimeoutException("no leader");
     }
 
-    /** The number of the first member that says that it leads, or {@code former} if none does. */
+    /** Returns the index of the first member that reports itself as the leader, or {@code former} if none does. */
     public static int orElse(int former, int count, IntFunction<Boolean> leads) {
         for (int i = 0; i < count; i++) {
             if (leads.apply(i)) {

@@ -6,11 +6,11 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ports that nobody listens on. */
+/** Finds unused loopback ports. */
 public final class Ports {
     private Ports() {}
 
-    /** Different free ports. */
+    /** Returns {@code count} distinct unused ports. */
     public static int[] free(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         int[] ports = new int[count];

@@ -1,7 +1,7 @@
 /**
- * What the peers have in common.
+ * Helpers that the adapters for other Raft libraries share.
  *
- * <p>Objects here belong to the thread that made them.
+ * <p>The helpers keep no state.
  */
 @NullMarked
 package io.fairlead.bench.peers;

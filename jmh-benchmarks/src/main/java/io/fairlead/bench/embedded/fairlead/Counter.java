@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 
-/** Counts commands. <b>Threads:</b> the applier's; {@link #count} may be read by any. */
+/** A state machine that counts commands. It runs on the applier thread; any thread may read {@link #count}. */
 final class Counter implements StateMachine<Boolean> {
     private volatile long count;
 
@@ -18,14 +18,14 @@ final class Counter implements StateMachine<Boolean> {
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // One thread writes.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes the field.
     public Boolean apply(Command command) {
         count++;
         return Boolean.TRUE;
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // One thread writes.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes the field.
     public void applyAll(List<Command> commands, Results<Boolean> results) {
         for (int i = 0; i < commands.size(); i++) {
             results.complete(i, Boolean.TRUE);

@@ -4,12 +4,19 @@ import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.spi.Transport;
 import java.util.Map;
 
-/** Calls the receiver of the other member on the sender's thread: what a group costs without a network. */
+/**
+ * A transport that calls the receiving member directly on the sender's thread, to measure a group without network
+ * costs.
+ */
 final class DirectTransport implements Transport {
     private final long memberId;
     private final Map<Long, Receiver> receivers;
 
-    /** @param receivers shared by all members; safe for several threads */
+    /**
+     * Creates a member's transport.
+     *
+     * @param receivers a thread-safe map that all members share
+     */
     DirectTransport(long memberId, Map<Long, Receiver> receivers) {
         this.memberId = memberId;
         this.receivers = receivers;

@@ -23,13 +23,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Three nodes of Fairlead with one group each. */
+/** A Raft group of three Fairlead nodes. */
 public final class FairleadGroup implements EmbeddedGroup {
     private static final int MEMBERS = 3;
     private static final long CLUSTER = 4711;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Where nothing is on disk, no more is kept than another library keeps: what it costs is garbage collection. */
+    /**
+     * Keeps the in-memory log as short as those of the other libraries, because retained entries add garbage collection
+     * time.
+     */
     private static final RaftConfig SHORT_LOG = RaftConfig.builder()
             .logCacheBytes(1 << 20)
             .retainedEntries(10_000)
@@ -52,11 +55,10 @@ public final class FairleadGroup implements EmbeddedGroup {
                 + switch (variant) {
                     case MEMORY -> "log in memory, a thread per member, members call each other";
                     case LOG ->
-                        "its log with fdatasync, members call each other; a state machine that never waits,"
+                        "its log with fdatasync, members call each other; non-blocking state machine,"
                                 + " loopWaitsForDisk";
-                    case DURABLE ->
-                        "fdatasync, Netty over loopback; a state machine that never waits, loopWaitsForDisk";
-                    case DEFAULTS -> "all defaults: fdatasync, Netty over loopback; a state machine that never waits";
+                    case DURABLE -> "fdatasync, Netty over loopback; non-blocking state machine, loopWaitsForDisk";
+                    case DEFAULTS -> "all defaults: fdatasync, Netty over loopback; non-blocking state machine";
                 };
     }
 
@@ -125,7 +127,7 @@ public final class FairleadGroup implements EmbeddedGroup {
         group.propose(group.newProposal(ByteBuffer.wrap(command)), new Told(done));
     }
 
-    /** Passes on what became of a proposal. */
+    /** Forwards the outcome of a proposal to the benchmark's callback. */
     private final class Told implements RaftGroup.ProposalCallback<Boolean> {
         private final Done done;
 

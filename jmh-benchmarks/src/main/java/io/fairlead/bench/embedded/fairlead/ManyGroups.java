@@ -27,7 +27,7 @@ public final class ManyGroups implements AutoCloseable {
     private final List<RaftNode> nodes = new ArrayList<>();
     private final List<List<RaftGroup<Boolean>>> groups = new ArrayList<>();
 
-    /** Opens and starts everything; nobody leads yet. */
+    /** Opens all groups and starts the nodes, without waiting for elections. */
     public ManyGroups(int count, boolean goQuiet, Path directory) throws IOException {
         RaftConfig config = RaftConfig.builder()
                 .electionTimeout(Duration.ofSeconds(1))
@@ -69,7 +69,7 @@ public final class ManyGroups implements AutoCloseable {
         }
     }
 
-    /** Writes once in every group, all through one node, and waits for the answers. */
+    /** Writes once to every group through the given node, and waits for the results. */
     public void writeInEach(int node) {
         List<CompletionStage<Boolean>> answers = new ArrayList<>();
         groups.get(node).forEach(group -> answers.add(group.propose(ByteBuffer.allocate(16))));
@@ -79,7 +79,7 @@ public final class ManyGroups implements AutoCloseable {
                 .join();
     }
 
-    /** A node falls silent without a word. */
+    /** Makes a node unreachable by closing its transport. */
     public void silence(int node) {
         transports.get(node).close();
     }

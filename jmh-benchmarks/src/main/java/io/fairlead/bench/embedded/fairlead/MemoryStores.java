@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Logs that are only in memory, and that start empty: what a group costs without a disk. */
+/** Provides in-memory logs that start empty, to measure a group without disk costs. */
 final class MemoryStores implements Stores {
     private final FileStores files = new FileStores();
 
@@ -26,7 +26,7 @@ final class MemoryStores implements Stores {
         return files.openSnapshots(disk, directory);
     }
 
-    /** A log of entries in a list. <b>Threads:</b> any; the monitor stands in for the disk. */
+    /** A log that keeps its entries in a list. This class is thread-safe. */
     private static final class Log implements LogStore {
         private List<Entry> entries = new ArrayList<>();
         private long firstIndex = 1;
@@ -55,7 +55,7 @@ final class MemoryStores implements Stores {
             List<Entry> added = write.entries();
             for (int i = 0; i < added.size(); i++) {
                 Entry entry = added.get(i);
-                entries.add(entry); // One by one: addAll() would make a copy of its own first.
+                entries.add(entry); // Add entries individually, because addAll() would copy the list first.
                 bytes += entry.encodedLength();
             }
         }

@@ -1,7 +1,7 @@
 /**
- * Fairlead under the embedded benchmark.
+ * Adapts Fairlead to the benchmark of embedded Raft libraries.
  *
- * <p>Threads are those of the nodes.
+ * <p>The code runs on the nodes' threads.
  */
 @NullMarked
 package io.fairlead.bench.embedded.fairlead;

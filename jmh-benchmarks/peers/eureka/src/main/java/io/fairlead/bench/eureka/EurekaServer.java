@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.netflix.eureka.server.EnableEurekaServer;
 
-/** The peer of {@code bench compare --peer eureka}. */
+/** The Eureka server that {@code bench compare --peer eureka} measures. */
 @SpringBootApplication
 @EnableEurekaServer
 public class EurekaServer {

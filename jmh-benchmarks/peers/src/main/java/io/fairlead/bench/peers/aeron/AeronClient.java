@@ -13,7 +13,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The one thread that talks to the cluster, as Aeron's client wants it: it offers and polls in turn. */
+/** Sends commands and polls for responses on a single thread, as Aeron's client requires. */
 final class AeronClient implements EgressListener, Runnable, AutoCloseable {
     private static final int SLOTS = 1 << 14;
     private static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three members of Aeron Cluster, each with its media driver and archive. All agents of a member's driver and of its
- * archive share a thread each, as there are far fewer cores than agents.
+ * Three Aeron Cluster members, each with its own media driver and archive. Both use the shared threading mode, because
+ * there are far fewer cores than agents.
  */
 public final class AeronGroup implements EmbeddedGroup {
     private static final int MEMBERS = 3;

@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.jspecify.annotations.Nullable;
 
-/** Counts commands and answers each with its first eight bytes. */
+/** Counts commands, and responds to each with its first eight bytes. */
 final class CountingService implements ClusteredService {
     private static final int ANSWER_BYTES = 8;
 

@@ -1,7 +1,7 @@
 /**
- * SOFAJRaft under the embedded benchmark.
+ * Adapts SOFAJRaft to the benchmark of embedded Raft libraries.
  *
- * <p>Threads are those of the library.
+ * <p>The code runs on the library's threads.
  */
 @NullMarked
 package io.fairlead.bench.peers.jraft;

@@ -25,7 +25,7 @@ public final class MicroRaftGroup implements EmbeddedGroup {
     private final List<Counter> counters = new ArrayList<>();
     private volatile int leader;
 
-    /** A member's name. */
+    /** Identifies a member by its number. */
     private record Endpoint(Integer number) implements RaftEndpoint {
         @Override
         public Object getId() {

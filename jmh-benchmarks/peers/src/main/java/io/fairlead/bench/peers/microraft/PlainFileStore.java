@@ -14,9 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * The least that makes a log durable: entries one after the other in one preallocated file, written and synced when the
- * library says flush. It starts over at the end of the file and cannot be read back, so it is kinder to the library than
- * any real store.
+ * A minimal synced log that appends entries to one preallocated file when the library flushes. It wraps around at the
+ * end of the file and cannot be read back, so it costs less than any real store.
  */
 final class PlainFileStore implements RaftStore {
     private static final int FILE_BYTES = 64 << 20;

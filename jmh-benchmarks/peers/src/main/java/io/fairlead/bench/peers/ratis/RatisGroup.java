@@ -27,7 +27,10 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** Three servers of Ratis over gRPC; requests are handed to the leader's server directly, without its client. */
+/**
+ * Three Ratis servers that communicate over gRPC. Requests are submitted directly to the leader, bypassing the Ratis
+ * client.
+ */
 public final class RatisGroup implements EmbeddedGroup {
     private static final int MEMBERS = 3;
 
@@ -86,7 +89,7 @@ public final class RatisGroup implements EmbeddedGroup {
         try {
             return servers.get(number).getDivision(groupId).getInfo().isLeaderReady();
         } catch (IOException e) {
-            return false; // It has not heard of the group yet.
+            return false; // The server has not initialized the group yet.
         }
     }
 

@@ -1,7 +1,7 @@
 /**
- * Apache Ratis under the embedded benchmark.
+ * Adapts Apache Ratis to the benchmark of embedded Raft libraries.
  *
- * <p>Threads are those of the library.
+ * <p>The code runs on the library's threads.
  */
 @NullMarked
 package io.fairlead.bench.peers.ratis;
