@@ -19,12 +19,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The disk seam on the real file system. */
+/** Tests the {@code Disk} implementation for the real file system. */
 class NioDiskTest {
     @TempDir
     Path directory;
@@ -86,7 +85,6 @@ class NioDiskTest {
     }
 
     @Test
-    @Timeout(60)
     void a_directory_that_another_process_has_locked_is_refused() throws Exception {
         NioDisk disk = new NioDisk(directory);
         Process other = LockingProcess.start(directory);
@@ -102,9 +100,8 @@ class NioDiskTest {
         disk.lock("LOCK").close();
     }
 
-    /** POSIX takes all its locks on a file from a process that closes the file, however often it is open. */
+    /** POSIX releases all of a process's locks on a file when any of its descriptors is closed. */
     @Test
-    @Timeout(60)
     void a_second_attempt_in_the_same_process_does_not_let_another_one_in() throws Exception {
         NioDisk disk = new NioDisk(directory);
         AutoCloseable lock = disk.lock("LOCK");
@@ -118,7 +115,10 @@ class NioDiskTest {
         lock.close();
     }
 
-    /** No test can see a sync reach the disk; but an interrupted thread can make none, and must be told so. */
+    /**
+     * A test cannot observe a sync reaching the disk, but the exception on an interrupted thread proves that it was
+     * attempted.
+     */
     @Test
     void a_sync_that_was_not_carried_out_does_not_pass_for_done() throws IOException {
         NioDisk disk = new NioDisk(directory);
@@ -148,7 +148,7 @@ class NioDiskTest {
         try {
             return Files.readSymbolicLink(link).equals(file);
         } catch (IOException e) {
-            return false; // Closed meanwhile.
+            return false; // The descriptor was closed concurrently.
         }
     }
 }

@@ -22,12 +22,13 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two members and real sockets. */
+/** Tests the transport between two members over loopback sockets. */
 class NettyTransportTest {
     private final Nodes nodes = new Nodes();
 
@@ -84,7 +85,32 @@ class NettyTransportTest {
                 assertThat(((Heartbeat) message).term()).isEqualTo(nextHeartbeat++);
             }
         }
-        assertThat(one.stats().flushes()).as("many frames share a flush").isLessThan(2 * count / 2);
+    }
+
+    @Test
+    void messages_queued_together_share_one_flush() throws InterruptedException {
+        Node one = nodes.start(1);
+        Node two = nodes.start(2);
+        one.knows(two);
+        one.awaitConnects(2);
+        int count = 1000;
+
+        // The event loop cannot drain the queue while it runs this task.
+        one.transport
+                .loops(name -> {
+                    throw new UnsupportedOperationException(name);
+                })
+                .start("sender")
+                .execute(() -> {
+                    for (int term = 1; term <= count; term++) {
+                        one.send(heartbeat(1, 2, term));
+                    }
+                });
+
+        for (int term = 1; term <= count; term++) {
+            assertThat(two.next()).isEqualTo(heartbeat(1, 2, term));
+        }
+        assertThat(one.stats().flushes()).isEqualTo(1);
     }
 
     @Test
@@ -148,7 +174,7 @@ class NettyTransportTest {
         Node one = nodes.start(1);
         one.transport.addPeer(2, RawPeer.freeAddress());
         one.send(heartbeat(1, 2, 3));
-        one.send(heartbeat(1, 9, 4)); // Nobody has said where member 9 is.
+        one.send(heartbeat(1, 9, 4)); // Member 9 has no known address.
 
         assertThat(List.of(one.notSent.take(), one.notSent.take()))
                 .containsExactlyInAnyOrder(heartbeat(1, 2, 3), heartbeat(1, 9, 4));
@@ -266,7 +292,7 @@ class NettyTransportTest {
             two.transport.addPeer(1, one.address());
             two.awaitConnects(2);
 
-            // Each move ends the two connections there are, which may be made before the next one is heard of.
+            // Each address change closes both connections. Wait for them to reopen, so that the count is deterministic.
             two.transport.addPeer(1, RawPeer.freeAddress());
             two.awaitConnects(4);
             two.transport.addPeer(1, RawPeer.freeAddress());
@@ -345,11 +371,12 @@ class NettyTransportTest {
                 }
 
                 Nodes.await("the end of the connection", () -> one.stats().connectionsLost() >= 1);
-                Nodes.await("what waited to be lost", () -> one.stats().dropped(DropCause.CONNECTION_LOST) > 0);
+                Nodes.await("queued messages to be dropped", () -> one.stats().dropped(DropCause.CONNECTION_LOST) > 0);
             }
         }
     }
 
+    @Tag("extended") // Depends on real time; LinkTest checks the same rule in virtual time.
     @ParameterizedTest(name = "{0} messages of {1} bytes")
     @CsvSource({"300, 100000", "1, 30000000"})
     void a_slow_peer_is_kept_however_long_it_has_more_waiting_than_it_can_take(int count, int bytes) throws Exception {
@@ -359,11 +386,12 @@ class NettyTransportTest {
             one.awaitConnects(2);
 
             for (int index = 1; index <= count; index++) {
-                one.send(append(1, index, bytes + index)); // each longer, so that what waits never looks less
+                // Each message is larger than the last, so the backlog never appears to shrink.
+                one.send(append(1, index, bytes + index));
             }
 
             Nodes.await(
-                    "all or the end of the connection",
+                    "all data to arrive or the connection to close",
                     () -> slow.otherBytes() >= (long) count * bytes
                             || one.stats().connectionsLost() > 0);
             assertThat(one.stats().connectionsLost()).isZero();

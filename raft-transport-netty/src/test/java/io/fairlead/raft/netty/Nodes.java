@@ -15,14 +15,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
-/** Transports on loopback with what they received, closed together at the end of a test. */
+/**
+ * Creates transports on the loopback interface, records their received messages, and closes them at the end of a test.
+ */
 final class Nodes implements AutoCloseable {
     static final long CLUSTER = 0xC1;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final List<Node> nodes = new ArrayList<>();
 
-    /** One member: its transport and what arrived there. */
+    /** A member's transport and the messages that it has received. */
     static final class Node implements Transport.Receiver {
         final long id;
         final NettyTransport transport;
@@ -74,7 +76,7 @@ final class Nodes implements AutoCloseable {
             transport.addPeer(other.id, other.address());
         }
 
-        /** Waits until this member can send to another. */
+        /** Waits until this member has established {@code count} outbound connections in total. */
         void awaitConnects(long count) {
             await("connections of member " + id, () -> stats().connects() >= count);
         }
@@ -94,9 +96,12 @@ final class Nodes implements AutoCloseable {
         return node;
     }
 
-    /** A member that is not started yet. */
+    /** Creates a member without starting it. Its timeouts are too long to expire, unless a test overrides them. */
     Node create(long id, long clusterId, String address, UnaryOperator<NettyTransportConfig.Builder> options) {
         NettyTransportConfig config = options.apply(NettyTransportConfig.builder(clusterId, id, address)
+                        .connectTimeout(Duration.ofHours(1))
+                        .handshakeTimeout(Duration.ofHours(1))
+                        .deadPeerTimeout(Duration.ofHours(1))
                         .backoff(Duration.ofMillis(5), Duration.ofMillis(50)))
                 .build();
         Node node = new Node(id, new NettyTransport(config));

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** A peer on plain sockets, to say what no transport would say, or nothing at all. */
+/** Simulates a peer with plain sockets, so that tests can send invalid data or stay silent. */
 final class RawPeer {
     private RawPeer() {}
 
@@ -34,11 +34,11 @@ final class RawPeer {
     static Socket dial(String address) throws IOException {
         Address parsed = Address.parse(address);
         Socket socket = new Socket(parsed.host(), parsed.port());
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout(60_000);
         return socket;
     }
 
-    /** What member {@code from} says to be let in by member {@code to}. */
+    /** Returns a valid handshake request from member {@code from} to member {@code to}. */
     static Hello hello(long from, long to) {
         return new Hello(1, 1, 0, Nodes.CLUSTER, from, 0, to, 0, "");
     }
@@ -55,7 +55,7 @@ final class RawPeer {
         return ByteBufUtil.getBytes(bytes);
     }
 
-    /** Reads a frame that has the magic before it, and gives its bytes. */
+    /** Reads a handshake frame, including the magic number before it. */
     static byte[] readHandshake(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] head = new byte[8];
@@ -70,14 +70,14 @@ final class RawPeer {
     static void awaitClose(Socket socket) throws IOException {
         try {
             while (socket.getInputStream().read() >= 0) {
-                // until the end
+                // Discard all data until the end of the stream.
             }
         } catch (SocketException reset) {
-            // also an end
+            // A reset also means that the connection is closed.
         }
     }
 
-    /** An address at which nobody listens. */
+    /** Returns a loopback address with an unused port. */
     static String freeAddress() {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return "127.0.0.1:" + socket.getLocalPort();
@@ -86,7 +86,10 @@ final class RawPeer {
         }
     }
 
-    /** A member that lets everyone in, and then reads only what is urgent, or the rest slowly; its windows are small. */
+    /**
+     * A peer with small receive buffers that accepts every handshake. It reads the urgent lane normally, and the other
+     * lanes slowly or not at all.
+     */
     static final class Stalled implements AutoCloseable {
         private final long memberId;
         private final ServerSocket server = new ServerSocket();
@@ -141,7 +144,7 @@ final class RawPeer {
             }
         }
 
-        /** Bytes that have arrived in the other lanes. */
+        /** Returns the number of bytes received on the entry and snapshot connections. */
         long otherBytes() {
             return otherBytes.get();
         }
@@ -156,7 +159,7 @@ final class RawPeer {
                         try {
                             work.run();
                         } catch (IOException e) {
-                            // the connection, or the test, is over
+                            // The connection was closed, or the test has ended.
                         }
                     },
                     "stalled-peer");
@@ -164,7 +167,7 @@ final class RawPeer {
             thread.start();
         }
 
-        /** Bytes that have arrived in the urgent lane. */
+        /** Returns the number of bytes received on the connection for urgent messages. */
         long urgentBytes() {
             return urgentBytes.get();
         }

@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.ForwardProposals;
 import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatBundle;
+import io.fairlead.raft.message.LeaderAnswer;
+import io.fairlead.raft.message.LeaderQuestion;
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.Refusal;
+import io.fairlead.raft.message.SnapshotChunk;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -18,6 +23,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +32,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Frames and messages as bytes; {@code -Dseed=N} repeats one random run. */
+/** Tests the encoding of frames and messages. {@code -Dseed=N} repeats one random run. */
 class CodecTest {
     private static final int MAX_FRAME = 1 << 20;
     private static final long GROUP = 5;
@@ -152,7 +159,7 @@ class CodecTest {
             ByteBuf wire = magic();
             new MessageEncoder().encode(GROUP, message, MAX_FRAME, wire);
             int bit = (8 + random.nextInt(wire.readableBytes() - 8)) * 8 + random.nextInt(8);
-            boolean ownChecksum = message instanceof io.fairlead.raft.message.SnapshotChunk;
+            boolean ownChecksum = message instanceof SnapshotChunk;
             wire.setByte(bit / 8, wire.getByte(bit / 8) ^ 1 << bit % 8);
 
             Receiver receiver = new Receiver();
@@ -164,7 +171,7 @@ class CodecTest {
             }
 
             if (failure == null && ownChecksum) {
-                assertThat(receiver.messages).hasSize(1); // whoever writes the snapshot checks its bytes
+                assertThat(receiver.messages).hasSize(1); // Snapshot data is verified when it is stored.
             } else {
                 assertThat(failure).isNotNull();
             }
@@ -185,7 +192,7 @@ class CodecTest {
             try {
                 receiver.read(wire);
             } catch (MalformedFrameException expected) {
-                return; // the only way to fail
+                return; // This is the only exception that the decoder may throw.
             }
             assertThat(receiver.messages.size() + receiver.unknown).isEqualTo(1);
         }
@@ -224,7 +231,8 @@ class CodecTest {
         @Test
         void whose_bundle_is_cut_inside_a_part() {
             BackwardWriter fields = new BackwardWriter();
-            fields.bytes(Wire.HEARTBEAT_BUNDLE, new byte[] {0x12, 3, 0x08, 5, 0x12}); // the part's heartbeat has no end
+            // The heartbeat inside the bundle is truncated.
+            fields.bytes(Wire.HEARTBEAT_BUNDLE, new byte[] {0x12, 3, 0x08, 5, 0x12});
 
             assertRefused(framed(fields.toByteArray()), "truncated");
         }
@@ -321,15 +329,56 @@ class CodecTest {
     void snapshot_bytes_are_taken_from_the_position_and_left_alone() {
         ByteBuffer data = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}, 1, 2);
         ByteBuf wire = magic();
-        new MessageEncoder()
-                .encode(1, new io.fairlead.raft.message.SnapshotChunk(1, 2, 3, 0, data, 0), MAX_FRAME, wire);
+        new MessageEncoder().encode(1, new SnapshotChunk(1, 2, 3, 0, data, 0), MAX_FRAME, wire);
         Receiver receiver = new Receiver();
 
         receiver.read(wire);
 
-        ByteBuffer received = ((io.fairlead.raft.message.SnapshotChunk) receiver.messages.get(0)).data();
+        ByteBuffer received = ((SnapshotChunk) receiver.messages.get(0)).data();
         assertThat(received).isEqualTo(ByteBuffer.wrap(new byte[] {2, 3}));
         assertThat(data.position()).isEqualTo(1);
+    }
+
+    /** The sizes cover both small frames, which share a reused array, and large frames, which get their own. */
+    @ParameterizedTest(name = "direct {0}, {1} bytes")
+    @CsvSource({"false, 5", "false, 500", "true, 5", "true, 500"})
+    void payloads_round_trip_from_buffers_with_offsets(boolean direct, int size) {
+        byte[] bytes = new byte[size + 20];
+        new Random(size).nextBytes(bytes);
+        ByteBuffer backing = direct ? ByteBuffer.allocateDirect(bytes.length) : ByteBuffer.allocate(bytes.length);
+        ByteBuffer payload = backing.put(bytes).slice(7, size + 10).position(3).limit(3 + size);
+        ByteBuf wire = direct ? Unpooled.directBuffer(4096) : Unpooled.buffer(4096);
+        wire = wire.slice(11, 4000).setIndex(13, 13).writeInt(Wire.MAGIC);
+        MessageEncoder encoder = new MessageEncoder();
+        for (RaftMessage message : messagesWithPayload(payload)) {
+            assertThat(encoder.encode(GROUP, message, MAX_FRAME, wire)).isTrue();
+        }
+
+        Receiver receiver = new Receiver();
+        receiver.read(wire);
+
+        List<String> expected = messagesWithPayload(ByteBuffer.wrap(Arrays.copyOfRange(bytes, 10, 10 + size))).stream()
+                .map(Samples::textOf)
+                .toList();
+        assertThat(receiver.messages).map(Samples::textOf).isEqualTo(expected);
+        assertThat(payload.position()).isEqualTo(3);
+
+        // Decoded payloads are views into a frame, so encoding them again must respect their offsets too.
+        for (RaftMessage decoded : receiver.messages) {
+            Receiver next = new Receiver();
+            next.read(frame(decoded));
+            assertThat(next.messages).map(Samples::textOf).containsExactly(Samples.textOf(decoded));
+        }
+    }
+
+    private static List<RaftMessage> messagesWithPayload(ByteBuffer payload) {
+        Entry stamped = Entry.proposal(EntryKind.COMMAND, 1, 1, payload).stamp(1, 1);
+        return List.of(
+                new AppendEntries(1, 2, 1, EntryId.ZERO, 0, 0, 0, List.of(stamped)),
+                new ForwardProposals(1, 2, 1, 1, 1, List.of(Entry.proposal(EntryKind.COMMAND, 1, 2, payload))),
+                new SnapshotChunk(1, 2, 3, 0, payload, 0),
+                new LeaderQuestion(1, 2, 4, payload),
+                new LeaderAnswer(1, 2, 4, Refusal.NONE, false, payload));
     }
 
     private static ByteBuf magic() {
