@@ -66,7 +66,10 @@ public record Scenario(
             this.percent = percent;
         }
 
-        /** Every kind has a stream of its own: one more kind leaves the others as they are. */
+        /**
+         * Chooses the fault kinds of a seed. Each kind has its own random stream, so adding a kind does not change the
+         * choice of the others.
+         */
         Set<FaultKind> kinds(long seed) {
             EnumSet<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
             for (FaultKind kind : FaultKind.values()) {
@@ -117,14 +120,15 @@ public record Scenario(
                 throw new IllegalArgumentException(
                         "the number of voters must be a range within 1 to 7, not " + minVoters + " to " + maxVoters);
             }
-            kinds = Collections.unmodifiableSet(new TreeSet<>(kinds)); // In an order that is the same in every JVM.
+            // A sorted set has the same iteration order in every JVM.
+            kinds = Collections.unmodifiableSet(new TreeSet<>(kinds));
         }
 
         private boolean allKinds() {
             return kinds.size() == FaultKind.values().length;
         }
 
-        /** As options of the command line, each with a blank before it. */
+        /** Returns these limits as command-line options, each preceded by a space. */
         String options() {
             String nodes = minVoters == NONE.minVoters && maxVoters == NONE.maxVoters
                     ? ""
@@ -213,7 +217,10 @@ public record Scenario(
                 0);
     }
 
-    /** What a quorum of one group can spare, that of another one may be about to need. */
+    /**
+     * Returns whether a fault kind destroys durable data. Runs with such faults have no secondary groups, because a
+     * loss that one group can tolerate may cost another group its quorum.
+     */
     private static boolean destroys(FaultKind kind) {
         return kind.sort() == FaultKind.Sort.DAMAGE || kind.id().startsWith("loss.");
     }
@@ -234,10 +241,10 @@ public record Scenario(
     }
 
     /**
-     * Very small limits are the point: rare paths become common.
+     * Generates a random Raft configuration. The limits are often very small, so that rare code paths run frequently.
      *
-     * @param shortLogs if not null, slow followers are not waited for, and get snapshots: a log gives up whole segments
-     *     only, so these are as small as they may be
+     * @param shortLogs if not null, the log is compacted early and slow followers receive snapshots. Segments then have
+     *     the minimum size, because compaction deletes only whole segments.
      */
     private static RaftConfig drawConfig(
             Randomness random, Profile profile, boolean goesQuiet, boolean loopWaits, @Nullable Randomness shortLogs) {
@@ -257,7 +264,8 @@ public record Scenario(
                 .retainedEntries(random.chance(0.3) ? 0 : random.logUniform(1, 500))
                 .idleGroupsGoQuiet(goesQuiet)
                 .loopWaitsForDisk(loopWaits)
-                .stopsWhenRemoved(false); // Who is removed is added again, without anybody who would start it anew.
+                // A removed member may be added again, and the simulation would not restart it.
+                .stopsWhenRemoved(false);
         if (shortLogs != null) {
             config.segmentBytes(4096)
                     .snapshotEveryEntries(shortLogs.logUniform(5, 300))
@@ -269,7 +277,11 @@ public record Scenario(
         return config.build();
     }
 
-    /** @param lazy if not null, clients think for long, so that the group is idle now and then */
+    /**
+     * Generates a random client load.
+     *
+     * @param lazy if not null, clients pause for a long time between requests, so that the group is sometimes idle
+     */
     private static MapClients.Load drawLoad(Randomness random, @Nullable Randomness lazy) {
         int clients = random.between(1, 16);
         long thinkTime = random.logUniform(2 * MILLIS, 300 * MILLIS);

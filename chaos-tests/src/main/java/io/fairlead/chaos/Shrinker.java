@@ -70,7 +70,7 @@ public final class Shrinker {
         return scenario.withPlan(scenario.plan().keeping(numbers));
     }
 
-    /** Keeps only these if that fails alike. */
+    /** Runs the scenario with only the given faults. If the same check fails, keeps that subset and returns true. */
     private boolean isEnough(List<Integer> numbers) {
         if (numbers.size() == kept.size() || System.nanoTime() - deadline > 0) {
             return false;

@@ -126,12 +126,14 @@ public final class Simulation<R> {
     }
 
     /**
-     * Leadership may go to somebody who is wanted more, and from there on to somebody who is wanted still more, if that one
-     * was a message behind before. Of priorities there are only a few, so this ends.
+     * Checks that a run without faults had no unnecessary election. Transfers to a member with a higher priority are
+     * allowed. There can be several, if the member with the highest priority lagged at first, but the number of
+     * priorities limits them.
      */
     private void checkCalm() {
         boolean calm = scenario.profile() == Scenario.Profile.CALM
-                && scenario.plan().kinds().isEmpty(); // Faults that were asked for come on top.
+                // Explicitly requested faults are injected even with the CALM profile.
+                && scenario.plan().kinds().isEmpty();
         if (calm && elections > MAX_ELECTIONS_WHEN_CALM + handovers) {
             cluster.failed(new AssertionError(
                     "L0 calm: nothing went wrong, and still there were " + elections + " elections"));
@@ -140,7 +142,10 @@ public final class Simulation<R> {
 
     // --------------------------------------------------------------------------------------------- liveness
 
-    /** The faults are over: within a bound there is one leader, all have the same, and every call is answered. */
+    /**
+     * Checks liveness after the faults have ended: within a time limit a leader is elected, every request completes,
+     * and all members reach the same state.
+     */
     private void comeTogether() {
         long timeout = scenario.config().electionTimeout().toNanos();
         long patience = 100 * timeout + 10_000 * MILLIS;
@@ -174,13 +179,17 @@ public final class Simulation<R> {
         }
     }
 
-    /** Left alone long enough to go quiet, the members leave each other in peace; when the leader dies they notice. */
+    /**
+     * Leaves the group idle until it quiesces, and checks that no member starts an election. Then crashes the leader
+     * and checks that a new one is elected. Returns false if a check failed.
+     */
     private boolean restsAndFailsOver(long timeout, long patience) {
         if (!await(patience, this::allStay)) {
             stuck("L9 who was asked to stop has stopped");
             return false;
         }
-        if (!await(patience, () -> !nemesis.isChangingMembers())) { // It may end with another leader.
+        // A pending membership change may replace the leader.
+        if (!await(patience, () -> !nemesis.isChangingMembers())) {
             stuck("L2 every call is answered; a change of the membership is not");
             return false;
         }
@@ -215,13 +224,13 @@ public final class Simulation<R> {
         return true;
     }
 
-    /** Tells if nobody is down, nor on the way there. */
+    /** Returns whether every member that can start is running and is not shutting down. */
     private boolean allStay() {
         return cluster.members().values().stream()
                 .allMatch(member -> member.isGivenUp() || (member.isUp() && !member.isStopping()));
     }
 
-    /** What members still hold although nobody wants anything of them. */
+    /** Describes the queued tasks, pending requests and open files that idle members should have released. */
     private String leftovers() {
         StringBuilder held = new StringBuilder();
         for (SimMember<R> member : cluster.members().values()) {
@@ -244,7 +253,10 @@ public final class Simulation<R> {
         return held.toString();
     }
 
-    /** Who is no member, whether it knows or not, waits for an answer as long as somebody wants one. */
+    /**
+     * Returns whether a member is in both its own and the leader's configuration. A removed member gets no responses,
+     * so its requests may stay pending until they time out.
+     */
     private boolean takesPart(SimMember<R> member) {
         RaftServer server = member.server();
         RaftServer leading = readyLeader().map(SimMember::server).orElse(server);
@@ -273,7 +285,7 @@ public final class Simulation<R> {
             if (condition.holds()) {
                 return true;
             }
-            cluster.startAll(); // Whoever was still on the way down when all was healed.
+            cluster.startAll(); // Restart members that were still shutting down when the faults ended.
         }
         return false;
     }

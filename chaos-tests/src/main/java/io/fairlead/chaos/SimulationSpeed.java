@@ -24,7 +24,7 @@ public record SimulationSpeed(
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final long SECOND = 1_000_000_000;
 
-    /** What one second of the core came to. */
+    /** The amount of work that was simulated in one second of CPU time. */
     private record Slice(double events, double virtualSeconds, double calls) {}
 
     /**

@@ -14,11 +14,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a failure is made of: an invariant that is wrong on purpose stands for a defect. */
+/** Tests shrinking and failure reports. A deliberately false invariant takes the place of a bug. */
 class ShrinkerTest {
-    private static final long BUDGET = TimeUnit.SECONDS.toNanos(60);
+    /** A time limit that is never reached, so that the result of shrinking does not depend on the machine's speed. */
+    private static final long BUDGET = TimeUnit.DAYS.toNanos(1);
 
-    /** Claims that nobody is ever started more than {@code lives} times. */
+    /** A deliberately false invariant that limits how often a member may start. */
     private static final class FewLives extends Invariant implements Invariant.SeesStarts {
         private final int lives;
 
@@ -44,7 +45,7 @@ class ShrinkerTest {
         return Simulation.run(scenario, watched, false);
     }
 
-    /** A seed with many faults, which starts some member more often than {@code lives} allows. */
+    /** Finds a scenario with many faults in which a member starts more than the given number of times. */
     private static Scenario failing(int lives) {
         for (long seed = 1; seed < 100; seed++) {
             Scenario scenario = Scenario.of(seed);

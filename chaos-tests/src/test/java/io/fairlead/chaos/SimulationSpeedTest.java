@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Seeds are worth what they cost: warns when simulating gets slow, and is red when it is hardly of use any more. */
+/** Measures the simulator's speed. Warns below 70% of the target, and fails below 10%. */
 @EnabledIfSystemProperty(
         named = "speed",
         matches = "true",

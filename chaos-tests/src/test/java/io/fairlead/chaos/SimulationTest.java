@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whole clusters of real members under faults, each seed run twice; what fails is reported with the command that replays
- * it. The seeds are new ones every time, and where they begin is printed: {@code -Dstart=S} begins there again, {@code
- * -Dseeds=N} says how many, {@code -Dseconds=T} bounds the time.
+ * Simulates clusters of real members under faults, and runs each seed twice to check determinism. A failure report
+ * includes the replay command. The first seed is random and is printed. {@code -Dstart=S} sets the first seed,
+ * {@code -Dseeds=N} the number of seeds, and {@code -Dseconds=T} the time limit.
  */
 @Tag("extended")
 class SimulationTest {
@@ -102,7 +102,7 @@ class SimulationTest {
         return first;
     }
 
-    /** What a run finds it reports itself; what it cannot catch is told here. */
+    /** Runs a seed, and adds the replay command to any exception that escapes the simulation. */
     private static SimulationResult run(long seed) {
         try {
             return Simulation.run(seed);

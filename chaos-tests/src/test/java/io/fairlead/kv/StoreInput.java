@@ -29,13 +29,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the store reads: requests, commands in the log, snapshots of its own and of etcd, limits. */
+/** Fuzz targets for the store: requests, log commands, its own and etcd's snapshots, and limits. */
 public final class StoreInput {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
     private StoreInput() {}
 
-    /** One for each form. */
+    /** Returns a fuzz target for each format that the store reads. */
     public static List<Decoder> decoders() throws IOException {
         return List.of(
                 new Decoder(
@@ -119,7 +119,10 @@ public final class StoreInput {
         return bytes(KvCommand.encode(KvCommand.Kind.TXN, new KvCommand.Origin(1, 2, "ann", 3), txn()));
     }
 
-    /** What is wrong with the request itself is told when the command is applied. */
+    /**
+     * Returns whether a command's request can be parsed. A malformed request is reported only when the command is
+     * applied.
+     */
     private static boolean parses(KvCommand command) {
         try {
             MessageLite request = command.request();

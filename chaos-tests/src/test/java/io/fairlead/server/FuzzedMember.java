@@ -62,7 +62,7 @@ public final class FuzzedMember {
 
     private static final long MAX_ALLOCATED_BYTES = 64 << 20;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    /** These adapters log at this level why they close a connection. */
+    /** The loggers of the adapters that log the reason for closing a connection at DEBUG level. */
     private static final List<String> DEBUG_LOGGERS =
             List.of("io.fairlead.server.adapter.zookeeper", "io.fairlead.server.adapter.dns");
 
@@ -165,7 +165,8 @@ public final class FuzzedMember {
                 instance = new FuzzedMember();
             }
             FuzzedMember member = instance;
-            boolean isSuspect = member.allocatedBy(client, input) > MAX_ALLOCATED_BYTES; // It may have loaded classes.
+            // Measure twice, because the first run may load classes.
+            boolean isSuspect = member.allocatedBy(client, input) > MAX_ALLOCATED_BYTES;
             if (isSuspect && member.allocatedBy(client, input) > MAX_ALLOCATED_BYTES) {
                 throw new AssertionError("the member allocates more than " + MAX_ALLOCATED_BYTES + " bytes");
             }

@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Text that members keep beside their stores. */
+/** The fuzz target for the cluster file in a member's data directory. */
 public final class ServerInput {
     private ServerInput() {}
 
-    /** One for the names of a cluster. */
+    /** Returns the fuzz target for the file that lists the cluster's member names. */
     public static List<Decoder> decoders() {
         return List.of(Decoder.ofText(
                 "member: names of a cluster",

@@ -9,16 +9,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a register whose writes are all different, in the time that it takes to sort its calls (Gibbons and Korach,
- * "Testing shared memories").
+ * Checks the linearizability of a register whose written values are all distinct, in the time that it takes to sort the
+ * operations (Gibbons and Korach, "Testing shared memories").
  *
- * <p>As every value has one write, it is known which calls belong together: they are a {@link WriteChain}. A chain in
- * which some call ended before another one began lasts from the first end to the last beginning, and nothing else may be
- * written meanwhile. So chains that last must not overlap, and the others need an instant outside of them. If each has
- * one, the chains in the order of their instants explain the history.
+ * <p>Each value has one write, so the operations can be grouped into {@link WriteChain}s. If one operation of a chain
+ * returned before another was invoked, the chain spans the interval from its first response to its last invocation, and
+ * no other write can take effect in it. These intervals must not overlap, and every other chain needs an instant
+ * outside of them. If both hold, sorting the chains by time gives a linearization.
  *
- * <p>A compare-and-set that found something else fits wherever the value was another one. {@link MissedValues} looks for
- * such places; it may find none where there is one, and then a search has to decide.
+ * <p>A failed compare-and-set fits wherever the register does not hold the expected value. {@link MissedValues} looks
+ * for such positions. It can overlook one, and a full search then decides.
  */
 final class DistinctWrites<S, I, O> {
     private final S initial;
@@ -31,10 +31,10 @@ final class DistinctWrites<S, I, O> {
     private boolean replacedTwice;
 
     /**
-     * What was found.
+     * The outcome of checking a register without a search.
      *
-     * @param result if an order was found, if there is none, or if a search has to decide
-     * @param order the calls as they may have taken effect; empty if none was found
+     * @param result whether the history is linearizable, is not, or needs a search
+     * @param order a valid order of the operations; empty if none was found
      */
     record Decision<I, O>(PartitionSearch.Result result, List<Operation<I, O>> order) {
         static <I, O> Decision<I, O> illegal() {
@@ -108,7 +108,9 @@ final class DistinctWrites<S, I, O> {
         }
     }
 
-    /** Sorts the chains by the latest instants at which they may begin; false if one has none. */
+    /**
+     * Sorts the write chains by their latest possible start time. Returns false if a chain has no possible start time.
+     */
     private boolean arrange(List<WriteChain<S, I, O>> chains) {
         List<WriteChain<S, I, O>> lasting = new ArrayList<>();
         for (WriteChain<S, I, O> chain : chains) {
@@ -136,7 +138,7 @@ final class DistinctWrites<S, I, O> {
         return true;
     }
 
-    /** The latest instant up to {@code end} at which no chain is under way. */
+    /** Returns the latest instant up to {@code end} that is not inside the interval of a write chain. */
     private static <S, I, O> long latestOutside(List<WriteChain<S, I, O>> lasting, long end) {
         int low = 0;
         int high = lasting.size();

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds places for the compare-and-sets that found something else, in an order that explains all other calls of a
- * register. Each gets the earliest gap between two calls that its times allow and where another value is. Where there is
- * none, a later write is moved to the front of it, if its times allow that.
+ * Inserts failed compare-and-set operations into a valid order of a register's other operations. Each goes into the
+ * earliest position that its times allow and at which the register does not hold the expected value. If there is no
+ * such position, a later write is moved forward, provided that the write's times allow it.
  */
 final class MissedValues<S, I, O> {
     private static final int MAX_MOVES = 1_000;
@@ -27,13 +27,14 @@ final class MissedValues<S, I, O> {
     private int[] places = new int[0];
 
     /**
-     * Where a value is; gap {@code n} is the one before call {@code n}.
+     * The range of positions at which the register holds a value. Position {@code n} is just before operation
+     * {@code n}.
      *
-     * @param from the first gap
-     * @param to the last gap
-     * @param chain the number of its chain
-     * @param firstEnd the value was there by then
-     * @param lastNeed the value was still there then
+     * @param from the first position
+     * @param to the last position
+     * @param chain the index of the value's write chain
+     * @param firstEnd a time by which the value had been written
+     * @param lastNeed a time at which the value had not yet been replaced
      */
     private record Stay(int from, int to, int chain, long firstEnd, long lastNeed) {}
 
@@ -66,7 +67,8 @@ final class MissedValues<S, I, O> {
                 return DistinctWrites.Decision.open();
             }
             if (stay.firstEnd() < miss.begin() && miss.end() < stay.lastNeed()) {
-                return DistinctWrites.Decision.illegal(); // The value was there all the time.
+                // The register held the expected value during the whole compare-and-set.
+                return DistinctWrites.Decision.illegal();
             }
             if (!moveAWriteBefore(miss, stay)) {
                 return stay.firstEnd() < miss.begin() && !canBeReplaced(miss, stay)
@@ -77,7 +79,7 @@ final class MissedValues<S, I, O> {
         return DistinctWrites.Decision.open();
     }
 
-    /** Notes for every gap between which times it is, and for every value between which gaps. */
+    /** Computes the time bounds of each position in the order, and the range of positions of each value. */
     private void measure() {
         calls.clear();
         stays.clear();
@@ -123,7 +125,10 @@ final class MissedValues<S, I, O> {
         }
     }
 
-    /** Gives every miss its gap; answers the number of the first that has none. */
+    /**
+     * Assigns a position to each failed compare-and-set. Returns the index of the first one that does not fit, or their
+     * count if all fit.
+     */
     private int place() {
         places = new int[misses.size()];
         Integer[] byEnd = new Integer[misses.size()];
@@ -163,7 +168,10 @@ final class MissedValues<S, I, O> {
         return low;
     }
 
-    /** Writes are sorted by the latest instants they can have, so the next one that fits is the one that must go first. */
+    /**
+     * Moves a later write in front of a failed compare-and-set, and returns whether that was possible. Writes are
+     * sorted by their latest possible time, so the first one that fits is the most urgent one.
+     */
     private boolean moveAWriteBefore(Use<S, I, O> miss, Stay stay) {
         if (!chains.get(stay.chain()).last().equals(miss.access().missed()) || lastBegin[stay.to()] > miss.end()) {
             return false;
@@ -179,7 +187,7 @@ final class MissedValues<S, I, O> {
         return false;
     }
 
-    /** Tells if some write may have come between the one of the missed value and the miss. */
+    /** Returns whether a write may have replaced the expected value before the failed compare-and-set took effect. */
     private boolean canBeReplaced(Use<S, I, O> miss, Stay stay) {
         WriteChain<S, I, O> held = chains.get(stay.chain());
         if (!held.last().equals(miss.access().missed())) {
@@ -202,7 +210,8 @@ final class MissedValues<S, I, O> {
         Integer[] byPlace = new Integer[places.length];
         Arrays.setAll(byPlace, i -> i);
         Arrays.sort(
-                byPlace, Comparator.comparingInt(i -> places[i])); // Stable: within a gap, who began first is first.
+                // The sort is stable, so operations at the same position stay in invocation order.
+                byPlace, Comparator.comparingInt(i -> places[i]));
         int next = 0;
         for (int gap = 0; gap <= calls.size(); gap++) {
             for (; next < byPlace.length && places[byPlace[next]] == gap; next++) {

@@ -4,7 +4,10 @@ import io.fairlead.chaos.check.PartitionSearch.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Judges one partition: by what is known of registers, if it is one, and what that leaves open by a search. */
+/**
+ * Checks the linearizability of one partition of a history. Uses the fast algorithm for registers if it applies, and
+ * falls back to a search.
+ */
 final class PartitionCheck<S, I, O> {
     private final Model<S, I, O> model;
     private final List<Operation<I, O>> calls;
@@ -18,7 +21,7 @@ final class PartitionCheck<S, I, O> {
         register = RegisterHistory.of(model, calls);
     }
 
-    /** Goes on for {@code budget} more steps. */
+    /** Continues the check for at most {@code budget} more search steps. */
     Result run(long budget) {
         PartitionSearch<S, I, O> running = search;
         if (running == null) {
@@ -45,7 +48,10 @@ final class PartitionCheck<S, I, O> {
         return decision.result() == Result.LEGAL && !isExplained(model, order) ? Result.UNDECIDED : decision.result();
     }
 
-    /** Tells if a correct object would have answered so, with every call at the earliest instant that is left for it. */
+    /**
+     * Returns whether the given order is a valid linearization: the model accepts every result, and each operation can
+     * take effect between its invocation and its response.
+     */
     static <S, I, O> boolean isExplained(Model<S, I, O> model, List<Operation<I, O>> inOrder) {
         S state = model.initial();
         long now = Long.MIN_VALUE;
@@ -64,7 +70,7 @@ final class PartitionCheck<S, I, O> {
         return calls;
     }
 
-    /** The calls in an order that explains them; if none was found, one that explains some. */
+    /** Returns a valid order of all operations or, if none was found, of some of them. */
     List<Operation<I, O>> order() {
         return order;
     }
@@ -73,12 +79,12 @@ final class PartitionCheck<S, I, O> {
         return calls.size();
     }
 
-    /** How many steps a search took; 0 if there was none. */
+    /** Returns the number of search steps so far; 0 if no search was needed. */
     long steps() {
         return search == null ? 0 : search.steps();
     }
 
-    /** Tells if going on is of no use. */
+    /** Returns whether the search has reached its memory limit and cannot continue. */
     boolean isOutOfMemory() {
         return search != null && search.isOutOfMemory();
     }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The search in one partition; can be interrupted and gone on with.
+ * A resumable backtracking search for a linearization of one partition.
  *
- * <p>Nodes {@code 0..n-1} are the beginnings of calls, {@code n..2n-1} their ends, {@code 2n} is the list's head. A call
- * of unknown outcome has no end: it may be placed anywhere behind its beginning, or nowhere. States are numbered as they
- * are met.
+ * <p>Events form a linked list: nodes {@code 0..n-1} are invocations, {@code n..2n-1} are responses, and {@code 2n} is
+ * the head. An operation with an unknown outcome has no response, so it may take effect at any time after its
+ * invocation, or never. States are numbered in the order of their discovery.
  */
 final class PartitionSearch<S, I, O> {
     enum Result {
@@ -52,9 +52,10 @@ final class PartitionSearch<S, I, O> {
     private int[] longestStack = new int[0];
 
     /**
-     * A search that has not begun.
+     * Prepares a search.
      *
-     * @param kindOf what is equal for calls of unknown outcome that can stand for each other; equal calls always can
+     * @param kindOf returns equal keys for operations with an unknown outcome that are interchangeable; operations with
+     *     equal inputs always are
      */
     PartitionSearch(Model<S, I, O> model, List<Operation<I, O>> unordered, Function<I, Object> kindOf) {
         this.model = model;
@@ -94,7 +95,10 @@ final class PartitionSearch<S, I, O> {
         }
     }
 
-    /** Beginnings come before ends of the same instant: intervals are closed. */
+    /**
+     * Links the invocations and responses in time order. At equal times invocations come first, because intervals are
+     * closed.
+     */
     private void link() {
         List<Integer> nodes = new ArrayList<>();
         for (int i = 0; i < n; i++) {
@@ -131,12 +135,12 @@ final class PartitionSearch<S, I, O> {
         return steps;
     }
 
-    /** Tells if going on is of no use. */
+    /** Returns whether the search has reached its memory limit and cannot continue. */
     boolean isOutOfMemory() {
         return tried.isFull();
     }
 
-    /** Goes on for {@code budget} more steps. */
+    /** Continues the search for at most {@code budget} more steps. */
     Result run(long budget) {
         long limit = steps + budget;
         while (remaining > 0) {
@@ -154,15 +158,18 @@ final class PartitionSearch<S, I, O> {
         return Result.LEGAL;
     }
 
-    /** Lets a call take effect next, if that is legal and not known to lead nowhere. */
+    /**
+     * Appends an operation to the linearization, unless the model rejects it or the resulting search state was already
+     * visited.
+     */
     private boolean place(int call) {
         int earlier = sameAsEarlier[call];
         if (earlier >= 0 && (placed[earlier >>> 6] & (1L << earlier)) == 0) {
-            return false; // One that began earlier can stand for this one.
+            return false; // An interchangeable operation that was invoked earlier must be tried first.
         }
         int after = step(state, call);
         if (after == ILLEGAL_STATE || (unknown[call] && after == state)) {
-            return false; // A call that nobody answered and that changes nothing need not be placed.
+            return false; // Skip an illegal operation, or one with an unknown outcome that changes nothing.
         }
         mark(call);
         if (!readOnly[call] && !tried.add(placed, firstGap, lastPlaced, after)) {
@@ -183,8 +190,8 @@ final class PartitionSearch<S, I, O> {
     }
 
     /**
-     * A call has ended that did not take effect yet: something before it was wrong. A read that was legal where it was
-     * placed is never what was wrong.
+     * Backtracks after the search has reached the response of an operation that is not linearized yet. Continues past
+     * reads, because a legal read never causes a dead end. Returns false if no choice is left to undo.
      */
     private boolean takeBack() {
         if (depth > longest) {
@@ -252,7 +259,7 @@ final class PartitionSearch<S, I, O> {
         return states.size() - 1;
     }
 
-    /** The calls in an order that explains them; if none was found, the longest one that explains some. */
+    /** Returns a valid order of all operations or, if none was found, the longest valid prefix. */
     List<Operation<I, O>> order() {
         int length = remaining == 0 ? depth : longestStack.length;
         List<Operation<I, O>> order = new ArrayList<>(length);

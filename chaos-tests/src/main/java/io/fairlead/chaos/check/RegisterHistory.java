@@ -11,19 +11,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one register, without writes that nobody can have noticed.
+ * The operations on one register, without the writes that no client can have observed.
  *
- * <p>A write that was never answered and whose value no other call needs can be left out. Take an order that explains the
- * history, and take all such writes out of it. A call that found a value comes behind a write of that value, with no
- * other write between them; that write is needed, so it is still there, and there is still nothing between them. So what
- * is left of the order explains what is left of the history. The other direction is plain: what was never answered may
- * never have happened.
+ * <p>A write with an unknown outcome can be omitted if no operation observed its value. Proof: remove all such writes
+ * from a valid order. An operation that observed a value follows a write of that value with no other write in between.
+ * That write remains, so the remaining order is valid. Conversely, a write with an unknown outcome may never have taken
+ * effect.
  *
- * <p>This does not hold if somebody was told that a value is <em>not</em> there: an unnoticed write may be what had
- * replaced it. Then such writes stay, as {@link #spare()}. Those whose values nobody speaks of are as good as each other.
+ * <p>The argument fails if the history has a failed compare-and-set, because an unobserved write may have replaced the
+ * expected value. Such writes are then kept in {@link #spare()}. They are interchangeable if no other operation refers
+ * to their values.
  */
 final class RegisterHistory<S, I, O> {
-    /** A call, and what it tells. */
+    /** An operation, together with the register values that it read and wrote. */
     record Use<S, I, O>(Operation<I, O> operation, Access<S> access) {
         long begin() {
             return operation.invokedAt();
@@ -34,7 +34,7 @@ final class RegisterHistory<S, I, O> {
         }
     }
 
-    /** What stands for the calls that write, if anything, a value nobody speaks of. */
+    /** The equivalence key of operations that write a value to which no other operation refers. */
     private record Unnoticed<S>(@Nullable S found) {}
 
     private final Model<S, I, O> model;
@@ -71,7 +71,7 @@ final class RegisterHistory<S, I, O> {
         }
     }
 
-    /** The calls of a partition; null if it is no register. */
+    /** Creates the register history of a partition. Returns null if the partition is not a register. */
     static <S, I, O> @Nullable RegisterHistory<S, I, O> of(Model<S, I, O> model, List<Operation<I, O>> partition) {
         List<Use<S, I, O>> uses = new ArrayList<>(partition.size());
         for (Operation<I, O> operation : partition) {
@@ -84,7 +84,10 @@ final class RegisterHistory<S, I, O> {
         return new RegisterHistory<>(model, uses);
     }
 
-    /** A compare-and-set that is needed needs what it found, which another one may have written. */
+    /**
+     * Adds the writes with an unknown outcome whose values were observed. This is transitive, because a compare-and-set
+     * depends on the write of its expected value.
+     */
     private void takeNeeded(Map<S, List<Use<S, I, O>>> unanswered, Deque<S> wanted) {
         while (!wanted.isEmpty()) {
             S value = wanted.remove();
@@ -101,17 +104,19 @@ final class RegisterHistory<S, I, O> {
         }
     }
 
-    /** Calls that were answered, and writes whose values they need. */
+    /** Returns the completed operations, and the writes whose values they observed. */
     List<Use<S, I, O>> noticed() {
         return noticed;
     }
 
-    /** Writes of unknown outcome that can only serve to replace what somebody missed. */
+    /**
+     * Returns the unobserved writes with an unknown outcome. They matter only as the cause of a failed compare-and-set.
+     */
     List<Use<S, I, O>> spare() {
         return spare;
     }
 
-    /** All calls that matter. */
+    /** Returns all operations that can affect the verdict. */
     List<Operation<I, O>> operations() {
         List<Operation<I, O>> all = new ArrayList<>(noticed.size() + spare.size());
         noticed.forEach(use -> all.add(use.operation()));
@@ -119,7 +124,7 @@ final class RegisterHistory<S, I, O> {
         return all;
     }
 
-    /** What is equal for calls of unknown outcome that can stand for each other. */
+    /** Returns a key that is equal for interchangeable operations with an unknown outcome. */
     Object kindOf(I input) {
         Access<S> access = model.access(input, null);
         return access == null || needed.contains(access.written()) || missed.contains(access.written())

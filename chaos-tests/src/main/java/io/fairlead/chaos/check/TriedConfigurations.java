@@ -3,9 +3,9 @@ package io.fairlead.chaos.check;
 import java.util.Arrays;
 
 /**
- * Which sets of placed calls were already tried with which state. A set is kept as the words between its first gap and
- * its last member: before the one everything, behind the other nothing is placed. Entries are compared in full: a hash
- * is only where to look.
+ * A hash set of the search states already visited, each a bit set of linearized operations and a model state. Leading
+ * words that are all ones and trailing words that are all zeros are not stored. Entries are compared in full, so hash
+ * collisions cannot change the verdict.
  */
 final class TriedConfigurations {
     private static final int MAX_WORDS = 1 << 25;
@@ -15,17 +15,17 @@ final class TriedConfigurations {
     private int[] slots = new int[1 << 10];
     private int count;
 
-    /** Tells if there is no more room. */
+    /** Returns whether the set has reached its memory limit. */
     boolean isFull() {
         return used > MAX_WORDS;
     }
 
     /**
-     * Remembers a configuration; false if it was known.
+     * Adds a search state, and returns false if it was already present.
      *
-     * @param placed the set's words
-     * @param from the first word that is not full
-     * @param to behind the last word that is not empty
+     * @param placed the bit set of linearized operations
+     * @param from the index of the first word that is not all ones
+     * @param to the index after the last word that is not zero
      */
     boolean add(long[] placed, int from, int to, int state) {
         if (count * 3L > slots.length * 2L) {
@@ -37,7 +37,7 @@ final class TriedConfigurations {
         }
         int length = Math.max(0, to - from);
         if (used + length + 1 > arena.length) {
-            // The last step is no doubling: the old and the new one are there at the same time.
+            // Grow only to just above the limit, because the old and the new array must fit in memory together.
             int doubled = arena.length >= MAX_WORDS / 2 ? MAX_WORDS + MAX_WORDS / 64 : arena.length * 2;
             arena = Arrays.copyOf(arena, Math.max(doubled, used + length + 1));
         }

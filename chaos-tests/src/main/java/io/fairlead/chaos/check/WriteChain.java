@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write, what found its value, the compare-and-set that replaced it, what found that one's value, and so on: calls that
- * follow each other in every order that explains the history, with no other write between them.
+ * A sequence of operations that are adjacent in every valid order: a write, the reads of its value, the compare-and-set
+ * that replaced the value, the reads of the new value, and so on. No other write can take effect between them.
  */
 final class WriteChain<S, I, O> {
     private final List<Use<S, I, O>> uses = new ArrayList<>();
@@ -17,21 +17,21 @@ final class WriteChain<S, I, O> {
     private long lastBegin = Long.MIN_VALUE;
     private boolean possible = true;
 
-    /** The calls that found the value of a new register, which nobody wrote. */
+    /** Creates the chain that starts with the register's initial value, which has no write. */
     WriteChain(S initial) {
         unwritten = initial;
         last = initial;
         firstEnd = Long.MIN_VALUE;
     }
 
-    /** A chain that begins with a write. */
+    /** Creates a chain that starts with a write. */
     WriteChain(Use<S, I, O> write, S written) {
         unwritten = null;
         last = written;
         add(write);
     }
 
-    /** Adds what comes next. */
+    /** Appends an operation to the chain. */
     void add(Use<S, I, O> use) {
         uses.add(use);
         lastBegin = Math.max(lastBegin, use.begin());
@@ -45,32 +45,41 @@ final class WriteChain<S, I, O> {
         return uses;
     }
 
-    /** The value that is there when the chain is over. */
+    /** Returns the register's value at the end of the chain. */
     S last() {
         return last;
     }
 
-    /** The value of a new register; null unless this is the chain that begins with it, and so comes before all others. */
+    /**
+     * Returns the register's initial value if this chain starts with it, and so precedes all other chains; otherwise
+     * null.
+     */
     @Nullable S unwritten() {
         return unwritten;
     }
 
-    /** Tells if no call ended before one began that comes earlier in the chain. */
+    /**
+     * Returns whether the chain respects real time: no operation returned before an earlier one in the chain was
+     * invoked.
+     */
     boolean isPossible() {
         return possible;
     }
 
-    /** The chain has begun by then. */
+    /** Returns the earliest response time of the chain's operations. The chain must have started by then. */
     long firstEnd() {
         return firstEnd;
     }
 
-    /** The chain is not over before. */
+    /** Returns the latest invocation time of the chain's operations. The chain cannot have ended before then. */
     long lastBegin() {
         return lastBegin;
     }
 
-    /** Tells if the chain lasts for some time; if not, it fits into any instant from its last beginning to its first end. */
+    /**
+     * Returns whether the chain must span an interval of time. Otherwise all its operations overlap, and can take
+     * effect at any one instant from the last invocation to the first response.
+     */
     boolean lasts() {
         return firstEnd < lastBegin;
     }

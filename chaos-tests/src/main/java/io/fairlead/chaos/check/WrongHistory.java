@@ -33,7 +33,7 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
         prefix = List.copyOf(prefix);
     }
 
-    /** Looks for the first answer that no order explains. */
+    /** Finds the first response that makes the history non-linearizable. */
     static <S, I, O> WrongHistory of(Model<S, I, O> model, List<Operation<I, O>> calls) {
         return find(calls, seen -> {
             seen.removeIf(call -> call.outcome() == Operation.Outcome.UNKNOWN && model.isRead(call.input()));
@@ -76,7 +76,10 @@ public record WrongHistory(List<Operation<?, ?>> calls, List<Step> prefix, Opera
         return new WrongHistory(all, prefix, answered.get(wrong - 1));
     }
 
-    /** What was known when so many answers had come. */
+    /**
+     * Returns the history as it was after the given number of responses. Operations then in progress have an unknown
+     * outcome.
+     */
     private static <I, O> List<Operation<I, O>> seenAt(
             List<Operation<I, O>> calls, List<Operation<I, O>> answered, int answers) {
         long now = answered.get(answers - 1).returnedAt();

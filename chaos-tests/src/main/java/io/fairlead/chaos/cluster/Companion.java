@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One more group of the founders, in the same processes: idle most of the time, asked for something now and then, and
- * held to the same invariants as the group that the simulation is about.
+ * An additional Raft group that runs in the processes of the initial members. It is mostly idle, gets an occasional
+ * request, and is checked with its own instance of the Raft invariants.
  *
  * <p><b>Threads:</b> one.
  */
@@ -48,7 +48,7 @@ final class Companion {
         return members.get(id);
     }
 
-    // ---------------------------------------------------------------------------------------- its clients
+    // Client requests
 
     void start() {
         running = true;
@@ -68,7 +68,7 @@ final class Companion {
         });
     }
 
-    /** A write, or a read that must see all writes that were acknowledged before it. */
+    /** Sends a write, or a read that must see all previously acknowledged writes. */
     private void ask(boolean write) {
         RaftGroup<Long> group = anybody();
         if (group == null) {
@@ -101,7 +101,7 @@ final class Companion {
         return chosen == null ? null : chosen.group();
     }
 
-    // ------------------------------------------------------------------------------------------ its checks
+    // Invariant checks
 
     void onStarted(long member) {
         CompanionMember started = members.get(member);
@@ -132,7 +132,7 @@ final class Companion {
         return checks;
     }
 
-    /** Tells if all of its members are up and hold the same, led by one of them. */
+    /** Returns whether all members of the group are running, follow the same leader and have applied its whole log. */
     boolean hasComeTogether() {
         RaftServer leader = leader();
         return leader != null

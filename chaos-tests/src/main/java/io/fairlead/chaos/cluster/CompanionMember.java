@@ -10,7 +10,10 @@ import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.runtime.Group;
 import org.jspecify.annotations.Nullable;
 
-/** A member's part in a {@link Companion}: a log on the member's disk that outlives its lives, and a group that does not. */
+/**
+ * One member's replica of a {@link Companion}. Its log survives restarts; its Raft group is opened again in each
+ * process run.
+ */
 final class CompanionMember implements MemberView {
     private final Companion companion;
     private final SimMember<?> member;
@@ -47,7 +50,7 @@ final class CompanionMember implements MemberView {
         return survivingLog;
     }
 
-    /** The group as its user sees it; null while the member is down. */
+    /** Returns the member's Raft group, or null while the member is down. */
     @Nullable RaftGroup<Long> group() {
         return member.isUp() ? group : null;
     }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Counts commands, and answers each with its index. */
+/** A state machine that counts commands and returns each command's log index. */
 final class CountingMachine implements StateMachine<Long> {
     private long count;
 

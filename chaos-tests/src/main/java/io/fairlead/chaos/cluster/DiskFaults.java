@@ -6,27 +6,30 @@ import io.fairlead.chaos.sim.SimDisk;
 import io.fairlead.chaos.sim.SimulatedCrash;
 import java.io.IOException;
 
-/** What is wrong with a member's disk at the moment. Times in nanoseconds. */
+/** The faults that are currently injected into a member's disk. Times are in nanoseconds. */
 public final class DiskFaults {
     private final Randomness random;
     private final Scheduler scheduler;
 
-    /** The shortest time a sync takes. */
+    /** The minimum latency of a sync. */
     public long minLatency = 30_000;
 
-    /** The mean of what comes on top. */
+    /** The mean of the random latency that is added to the minimum sync latency. */
     public double meanExtraLatency = 100_000;
 
-    /** Chance that the process dies at an operation that changes the disk. */
+    /** The probability that the process crashes at an operation that modifies the disk. */
     public double crashAtOperation;
 
-    /** Chance that the process dies when a name changes, or is made durable: between the steps of a roll or a swap. */
+    /**
+     * The probability that the process crashes at a directory change or directory sync, for example between the steps
+     * of starting a segment or replacing a file.
+     */
     public double crashAtName;
 
-    /** Chance that a write or sync fails. */
+    /** The probability that a write or sync fails. */
     public double failure;
 
-    /** Chance that a read fails. */
+    /** The probability that a read fails. */
     public double readFailure;
 
     private long stuckUntil;
@@ -38,12 +41,12 @@ public final class DiskFaults {
         this.scheduler = scheduler;
     }
 
-    /** Nothing comes back from the disk until then. */
+    /** Stalls all syncs until the given virtual time. */
     public void stickUntil(long time) {
         stuckUntil = Math.max(stuckUntil, time);
     }
 
-    /** Takes all faults away. */
+    /** Removes all disk faults. */
     public void heal() {
         meanExtraLatency = Math.min(meanExtraLatency, 200_000);
         crashAtOperation = 0;
@@ -53,12 +56,12 @@ public final class DiskFaults {
         stuckUntil = 0;
     }
 
-    /** How often a process died at a disk operation. */
+    /** Returns the number of crashes injected at disk operations. */
     public long crashes() {
         return crashes;
     }
 
-    /** How often an operation failed. */
+    /** Returns the number of injected I/O errors. */
     public long failures() {
         return failures;
     }

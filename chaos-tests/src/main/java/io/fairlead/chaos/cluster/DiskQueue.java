@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A disk that moves so many bytes a second, one sync at a time: a sync lasts for as long as what was written to its file
- * needs, and whoever else syncs waits until it is over. Without a {@linkplain #limit limit} it takes no time.
+ * Models limited disk bandwidth. Syncs run one at a time, and each takes time in proportion to the unsynced bytes of
+ * its file. Without a {@linkplain #limit limit}, no time is added.
  *
  * <p><b>Threads:</b> one.
  */
@@ -29,7 +29,7 @@ public final class DiskQueue {
         this.tasks = tasks;
     }
 
-    /** From now on the disk takes its time. */
+    /** Limits the disk's bandwidth from now on. */
     public void limit(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
     }
@@ -48,7 +48,10 @@ public final class DiskQueue {
         }
     }
 
-    /** The syncs of one task follow each other, although all of the task happens at one instant. */
+    /**
+     * Reserves the disk for a sync. The syncs of one task are queued one after another, although the task runs at a
+     * single virtual instant.
+     */
     private void book(long nanos) {
         long from = scheduler.now();
         if (!busy.isEmpty()) {
@@ -58,7 +61,7 @@ public final class DiskQueue {
         tasks.use(nanos);
     }
 
-    /** How long a sync that comes now has to wait for the one under way. */
+    /** Returns how long a sync that starts now must wait for the sync in progress. */
     long waitNanos() {
         long now = scheduler.now();
         while (!busy.isEmpty() && busy.getFirst().to <= now) {

@@ -8,25 +8,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A state machine that leaves everything to the real one, for those who want to look at what passes. One command is a
- * batch of one, so whoever overrides {@link #applyAll} sees all commands.
+ * The base class of decorators that forward all calls to another state machine. A single command is applied as a batch
+ * of one, so a subclass that overrides {@link #applyAll} sees every command.
  *
- * @param <M> the real state machine
- * @param <R> what it answers
+ * @param <M> the type of the wrapped state machine
+ * @param <R> the result type
  */
 public abstract class ForwardingMachine<M extends StateMachine<R>, R> implements StateMachine<R> {
     private final M real;
 
     /**
-     * Stands before a state machine.
+     * Wraps a state machine.
      *
-     * @param real closed with this one
+     * @param real the wrapped state machine, which is closed together with this one
      */
     protected ForwardingMachine(M real) {
         this.real = real;
     }
 
-    /** {@return the state machine behind this one} */
+    /** {@return the wrapped state machine} */
     public final M real() {
         return real;
     }

@@ -22,12 +22,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a member: a process with a real {@link RaftNode}, its groups and its workers, from its start to its death.
+ * One run of a member's process, from its start to its crash or exit. It owns a real {@link RaftNode}, its groups and
+ * its workers.
  *
  * <p><b>Threads:</b> one.
  */
 final class Life<R> {
-    /** In one of so many lives of a member its state machine says that it never waits. */
+    /**
+     * In every n-th process run, the state machine declares that it never blocks, and so runs on the consensus loop.
+     */
     private static final int LIVES_PER_KIND = 3;
 
     private final SimCluster<R> cluster;
@@ -152,14 +155,15 @@ final class Life<R> {
         }
         member.diskFaults().before(member, operation, path, bytes);
         if (operation == SimDisk.Operation.SYNC && cluster.tasks().isOnLoop()) {
-            // The loop waits for the disk itself; the log's writer has waited before its task began.
+            // Add the disk latency to a sync on the consensus loop. The log writer's latency is added before its task
+            // starts.
             cluster.tasks()
                     .use(member.diskFaults().nextLatency() + member.diskQueue().waitNanos());
         }
         member.diskQueue().before(operation, path, bytes);
     }
 
-    /** Hears how the group fares. */
+    /** Records the group's events in the trace, and reports elections and stops to the cluster. */
     private final class Watcher implements RaftListener {
         @Override
         public void onRoleChanged(RaftStatus.Role role, long term, long leader, String why) {
@@ -193,7 +197,7 @@ final class Life<R> {
         };
     }
 
-    /** The process is no more. */
+    /** Kills the process: stops its workers and discards its in-memory state. */
     void end() {
         workers.kill();
         group = null;

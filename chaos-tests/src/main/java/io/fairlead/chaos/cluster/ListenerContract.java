@@ -6,7 +6,7 @@ import io.fairlead.raft.message.Configuration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the events of one member's life to the order that {@link RaftListener} promises. */
+/** Checks that the events of one process run arrive in the order that {@link RaftListener} specifies. */
 final class ListenerContract implements RaftListener {
     private final Consumer<AssertionError> broken;
     private @Nullable Role role;

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The real log of one life of a member, which tells what is certainly on disk, and judges what was found there. */
+/**
+ * Wraps the real log of one process run. Tracks which writes are durable, and checks the recovered log against them at
+ * startup.
+ */
 final class ObservedLog implements LogStore {
     private final LogStore real;
     private final SurvivingLog surviving;
@@ -21,7 +24,7 @@ final class ObservedLog implements LogStore {
         surviving.found(real.recovered());
     }
 
-    /** What a log must contain after a crash: all that was synced, and of the rest no more than a beginning. */
+    /** Models what a log must contain after a crash: all synced writes, followed by any prefix of the unsynced ones. */
     static final class SurvivingLog {
         private final long member;
         private DurableImage image = new DurableImage();
@@ -36,26 +39,29 @@ final class ObservedLog implements LogStore {
             return image;
         }
 
-        /** The disk has lost something, and was meant to: whatever is found next is what is left. */
+        /** Records an injected data loss, so that the next recovered log is accepted unchecked. */
         void forget() {
             image = image.lost();
             unsynced.clear();
             known = false;
         }
 
-        /** The disk was replaced, or changed by somebody who may: nobody relies on what was there. */
+        /**
+         * Resets the model after the disk was replaced or legitimately modified. No member relies on the previous
+         * content.
+         */
         void anew() {
             image = new DurableImage();
             unsynced.clear();
             known = false;
         }
 
-        /** A snapshot was published. */
+        /** Records that a snapshot has become durable. */
         void published(SnapshotMeta snapshot) {
             image.snapshot(snapshot.lastIncluded());
         }
 
-        /** The snapshots were opened again. */
+        /** Checks at startup that the newest published snapshot was not lost. */
         void foundSnapshot(EntryId latest) {
             if (latest.index() < image.snapshot().index()) {
                 throw new SafetyViolation(

@@ -5,12 +5,16 @@ import io.fairlead.raft.spi.StateMachine;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The user's state machine, and somebody who looks at every command before it is applied. */
+/** Wraps a state machine, and passes every command to an observer before it is applied. */
 final class ObservedMachine<R> extends ForwardingMachine<StateMachine<R>, R> {
     private final boolean neverWaits;
     private final Consumer<Command> observer;
 
-    /** @param neverWaits what it says of itself, so that it is applied on the loop */
+    /**
+     * Wraps a state machine.
+     *
+     * @param neverWaits whether to declare it non-blocking, so that commands are applied on the consensus loop
+     */
     ObservedMachine(StateMachine<R> real, boolean neverWaits, Consumer<Command> observer) {
         super(real);
         this.neverWaits = neverWaits;

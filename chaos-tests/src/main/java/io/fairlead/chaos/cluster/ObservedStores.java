@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The real stores of one life of a member, and somebody who looks at what they make durable. */
+/** Wraps the real log and snapshot stores of one process run, and reports what they make durable. */
 final class ObservedStores implements Stores {
     private final Stores real;
     private final ObservedLog.SurvivingLog log;

@@ -31,20 +31,21 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster on virtual time. Invariants are checked after every event; the first failure of any kind stops the run.
+ * A simulated cluster that runs in virtual time. Invariants are checked after every event, and the first failure stops
+ * the run.
  *
  * <p><b>Threads:</b> one.
  *
- * @param <R> what the state machine answers
+ * @param <R> the result type of the state machine
  */
 public final class SimCluster<R> {
-    /** The number of the one group that all members are in. */
+    /** The ID of the main Raft group, which all members run. */
     public static final long GROUP = 1;
 
-    /** The number of the cluster that the members found. */
+    /** The ID of the cluster that the initial members bootstrap. */
     public static final long CLUSTER = 1;
 
-    /** The slowest clock then runs at 85 % of the fastest, which is all that a leader lease allows for (ADR 0009). */
+    /** With this drift, the slowest clock runs at 85% of the fastest. Leader leases tolerate no more (ADR 0009). */
     private static final double MAX_DRIFT_WITH_LEASES = 0.08;
 
     private static final int TRACED_EVENTS = 4096;
@@ -66,12 +67,12 @@ public final class SimCluster<R> {
     private @Nullable Throwable failure;
 
     /**
-     * Makes a cluster; nobody is started.
+     * Creates a cluster without starting its members.
      *
-     * @param voters how many members found the group; ids count from 1
-     * @param spares how many more may join later
-     * @param maxDrift by which fraction clocks may be fast or slow
-     * @param machines makes the state machine of a member's next life
+     * @param voters the number of initial voters, with IDs from 1
+     * @param spares the number of members that may join later
+     * @param maxDrift the maximum clock drift, as a fraction
+     * @param machines creates a member's state machine at each start
      */
     public SimCluster(
             long seed,
@@ -124,7 +125,7 @@ public final class SimCluster<R> {
         scheduler.afterEachEvent(this::afterEvent);
     }
 
-    /** Gives the founders more groups that they share their processes with; before anybody is started. */
+    /** Adds secondary Raft groups to the processes of the initial members. Must be called before any member starts. */
     public void addCompanions(int count) {
         for (int i = 0; i < count; i++) {
             Companion companion = new Companion(this, GROUP + companions.size() + 1);
@@ -137,23 +138,23 @@ public final class SimCluster<R> {
         return companions;
     }
 
-    /** Somebody asks for something in the companions now and then. */
+    /** Starts sending occasional requests to the secondary groups. */
     public void startCompanions() {
         companions.forEach(Companion::start);
     }
 
-    /** Nobody asks for anything in the companions any more. */
+    /** Stops sending requests to the secondary groups. */
     public void stopCompanions() {
         companions.forEach(Companion::stop);
     }
 
-    /** Tells if the members of each companion are up and hold the same, or cannot because one of them is given up. */
+    /** Returns true if every secondary group has converged, or cannot converge because a member is permanently down. */
     public boolean companionsHaveComeTogether() {
         return byId.subList(0, founders).stream().anyMatch(SimMember::isGivenUp)
                 || companions.stream().allMatch(Companion::hasComeTogether);
     }
 
-    /** Tells if some founders are wanted more as leaders than others, so that leadership goes to them when it can. */
+    /** Returns whether the initial members have different election priorities, which can cause leadership transfers. */
     public boolean prefersLeaders() {
         return prefersLeaders;
     }
@@ -162,42 +163,42 @@ public final class SimCluster<R> {
         return "n" + id;
     }
 
-    /** Where this member of the cluster would be reached. */
+    /** Returns the member descriptor, with its simulated address, for an ID. */
     public static Member memberOf(long id) {
         return Member.of(id, addressOf(id));
     }
 
-    /** The seed that decides everything. */
+    /** Returns the seed from which all random choices of the run are derived. */
     public long seed() {
         return seed;
     }
 
-    /** What all members are configured with. */
+    /** Returns the Raft configuration that all members use. */
     public RaftConfig config() {
         return config;
     }
 
-    /** Virtual time. */
+    /** Returns the scheduler, which advances virtual time. */
     public Scheduler scheduler() {
         return scheduler;
     }
 
-    /** Between the members. */
+    /** Returns the simulated network that connects the members. */
     public SimNetwork network() {
         return network;
     }
 
-    /** What happened last. */
+    /** Returns the trace of the most recent events. */
     public Trace trace() {
         return trace;
     }
 
-    /** All members by id, those that are down included. */
+    /** Returns all members by ID, including those that are down. */
     public SortedMap<Long, SimMember<R>> members() {
         return Collections.unmodifiableSortedMap(members);
     }
 
-    /** A member. */
+    /** Returns the member with the given ID. */
     public SimMember<R> member(long id) {
         if (id < 1 || id > byId.size()) {
             throw new IllegalArgumentException("no member " + id);
@@ -205,27 +206,30 @@ public final class SimCluster<R> {
         return byId.get((int) id - 1);
     }
 
-    /** How many members found the group; their ids count from 1. */
+    /** Returns the number of initial voters. Their IDs start at 1. */
     public int founders() {
         return founders;
     }
 
-    /** The invariants of the cluster that was founded. */
+    /** Returns the invariants of the original cluster. */
     public Invariants checks() {
         return checks(CLUSTER);
     }
 
-    /** The invariants of a cluster. */
+    /** Returns the invariants of the cluster with the given ID. */
     public Invariants checks(long clusterId) {
         return Objects.requireNonNull(checks.get(clusterId));
     }
 
-    /** From here on there is a cluster of this number, too: {@link Invariants#Invariants(Map, EntryId, long)}. */
+    /**
+     * Starts checking a cluster that disaster recovery has created. See {@link Invariants#Invariants(Map, EntryId,
+     * long)}.
+     */
     public void goesOnAs(long clusterId, EntryId beforeFirst, long forcedIndex) {
         checks.computeIfAbsent(clusterId, any -> new Invariants(members, beforeFirst, forcedIndex));
     }
 
-    /** Called whenever a member becomes leader. */
+    /** Registers an observer that is called whenever a member becomes leader. */
     public void onEveryLeader(Consumer<SimMember<R>> observer) {
         leaderObservers.add(observer);
     }
@@ -242,7 +246,7 @@ public final class SimCluster<R> {
         leaderObservers.forEach(observer -> observer.accept(leader));
     }
 
-    /** Stops the run: something is wrong. Only the first time counts. */
+    /** Stops the run with a failure. Only the first failure is kept. */
     public void failed(Throwable cause) {
         if (failure == null) {
             failure = cause;
@@ -250,17 +254,19 @@ public final class SimCluster<R> {
         }
     }
 
-    /** What went wrong, if anything. */
+    /** Returns the failure that stopped the run, if any. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /** Tells if nothing went wrong so far. */
+    /** Returns whether the run has had no failure so far. */
     boolean isFine() {
         return failure == null;
     }
 
-    /** Checks something; a violation stops the run instead of the member that happens to be at work. */
+    /**
+     * Runs a check. A violation stops the run instead of being thrown into the code of the member that is executing.
+     */
     void invariants(Runnable check) {
         if (failure == null) {
             try {
@@ -290,12 +296,12 @@ public final class SimCluster<R> {
         }
     }
 
-    /** Starts all founders. */
+    /** Starts every member that is not running. */
     public void startAll() {
         members.values().forEach(SimMember::start);
     }
 
-    /** Lets time pass until {@code time}, or until something is wrong; false says that something is. */
+    /** Advances virtual time to {@code time}, or to the first failure. Returns false if the run has failed. */
     public boolean runUntil(long time) {
         while (failure == null && scheduler.step(time)) {}
         if (failure == null) {
@@ -304,7 +310,7 @@ public final class SimCluster<R> {
         return failure == null;
     }
 
-    /** The member that leads the latest term, as an observer outside of time sees it. */
+    /** Returns the running leader with the highest term, if there is one. */
     public Optional<SimMember<R>> leader() {
         SimMember<R> best = null;
         long bestTerm = 0;
@@ -318,7 +324,7 @@ public final class SimCluster<R> {
         return Optional.ofNullable(best);
     }
 
-    /** One line per member. */
+    /** Returns a status report with one line per member. */
     public String status() {
         StringBuilder text = new StringBuilder();
         members.values().forEach(member -> text.append(member.statusLine()).append('\n'));

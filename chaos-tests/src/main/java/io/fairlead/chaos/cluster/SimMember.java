@@ -21,8 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a simulated cluster, through all its {@linkplain Life lives}: a disk and a clock that stay, and a real
- * {@link io.fairlead.raft.RaftNode} that comes and goes.
+ * One member of a simulated cluster. Its disk and clock persist, while each {@linkplain Life process run} has a new,
+ * real {@link io.fairlead.raft.RaftNode}.
  *
  * <p><b>Threads:</b> one.
  */
@@ -81,48 +81,48 @@ public final class SimMember<R> implements MemberView {
         return survivingLog.image();
     }
 
-    /** Tells if the member's process runs. */
+    /** Returns whether the member's process is running. */
     public boolean isUp() {
         return present != null && present.workers().isAlive();
     }
 
-    /** Tells if the member takes itself for a leader. */
+    /** Returns whether the member considers itself the leader. */
     public boolean leads() {
         RaftServer server = server();
         return server != null && isUp() && server.leads();
     }
 
-    /** Tells if the member's process runs, and was asked to end. */
+    /** Returns whether the member's process is still running but is shutting down. */
     public boolean isStopping() {
         return isUp() && stoppingLife == life;
     }
 
-    /** The group as its user sees it; null while the member is down. */
+    /** Returns the member's Raft group, or null while the member is down. */
     public @Nullable RaftGroup<R> group() {
         return present != null && isUp() ? present.group() : null;
     }
 
-    /** The present life's state machine; null while the member is down. */
+    /** Returns the state machine of the running process, or null while the member is down. */
     public @Nullable StateMachine<R> machine() {
         return present != null && isUp() ? present.machine() : null;
     }
 
-    /** The present life's workers; null while the member is down. */
+    /** Returns the workers of the running process, or null while the member is down. */
     public @Nullable SimWorkers workers() {
         return present != null && isUp() ? present.workers() : null;
     }
 
-    /** What the present life's group measures. */
+    /** Returns the current value of a metric of the member's Raft group. */
     public long gauge(Metric metric) {
         return present == null ? 0 : present.gauge(metric);
     }
 
-    /** What survives the lives. */
+    /** Returns the member's disk, which survives restarts. */
     public SimDisk disk() {
         return disk;
     }
 
-    /** The member's own time. */
+    /** Returns the member's local clock. */
     public SimClock clock() {
         return clock;
     }
@@ -131,17 +131,20 @@ public final class SimMember<R> implements MemberView {
         return survivingLog;
     }
 
-    /** What is wrong with the disk. */
+    /** Returns the faults that are injected into the member's disk. */
     public DiskFaults diskFaults() {
         return diskFaults;
     }
 
-    /** How fast the disk is. */
+    /** Returns the bandwidth model of the member's disk. */
     public DiskQueue diskQueue() {
         return diskQueue;
     }
 
-    /** Begins a life. A crash on the way is one more that is over. */
+    /**
+     * Starts the member's process, unless it is running or permanently down. A crash during startup also counts as a
+     * process run.
+     */
     public void start() {
         if (isUp() || givenUp) {
             return;
@@ -160,7 +163,9 @@ public final class SimMember<R> implements MemberView {
         }
     }
 
-    /** Begins a life that its data directory should not allow; tells if it does. */
+    /**
+     * Attempts a start that the data directory should cause to be rejected. Returns true if the member started anyway.
+     */
     public boolean startsWrongly() {
         mayBeRefused = true;
         start();
@@ -168,24 +173,27 @@ public final class SimMember<R> implements MemberView {
         return isUp();
     }
 
-    /** Which cluster the member is configured for. */
+    /** Returns the ID of the cluster for which the member is configured. */
     public long clusterId() {
         return clusterId;
     }
 
-    /** From the next life on the member is configured for this cluster, as one that others add; the disk stays. */
+    /** Configures the member to join the given cluster at its next start. Its disk is kept. */
     public void isOf(long newClusterId) {
         clusterId = newClusterId;
         checks = null;
         initial = new Membership(List.of(), List.of());
     }
 
-    /** Somebody has been at the disk while the member was down: what the next life finds is what there is. */
+    /**
+     * Records that a tool has modified the disk while the member was down, so that the next recovered log is accepted
+     * unchecked.
+     */
     public void diskChanged() {
         survivingLog.anew();
     }
 
-    /** The invariants of the cluster that the member is configured for. */
+    /** Returns the invariants of the cluster for which the member is configured. */
     Invariants checks() {
         Invariants known = checks;
         if (known == null) {
@@ -208,7 +216,7 @@ public final class SimMember<R> implements MemberView {
         }
     }
 
-    /** A group of a life has stopped: if it was not asked to, the life is over. */
+    /** Handles the stop of one of the member's Raft groups. If an error caused the stop, the process crashes. */
     void groupStopped(int ofLife, @Nullable Throwable cause) {
         if (ofLife != life || !isUp() || cause == null) {
             return;
@@ -227,25 +235,28 @@ public final class SimMember<R> implements MemberView {
         });
     }
 
-    /** A fault was injected that this life need not survive. */
+    /** Allows the current process to stop with an error, because a fault was injected. */
     public void mayFail(String why) {
         cluster.trace().add(id, "may fail:", why);
         mayFail = true;
     }
 
-    /** What this member had promised to keep was destroyed: it may refuse to go on, but must not be wrong. */
+    /**
+     * Records that the member's durable data was corrupted. The member may then stop or refuse to start, but must not
+     * violate safety.
+     */
     public void damaged(String how) {
         cluster.trace().add(id, "is damaged:", how);
         damaged = true;
         mayFail = true;
     }
 
-    /** Tells if the member was damaged, refused to start, and stays down for ever. */
+    /** Returns whether the member refused to start with corrupt data, and is therefore permanently down. */
     public boolean isGivenUp() {
         return givenUp;
     }
 
-    /** Called with every message before the network gets it. */
+    /** Checks the invariants for an outgoing message before it enters the network. */
     void onSend(RaftMessage message) {
         if (cluster.isFine()) {
             try {
@@ -263,7 +274,7 @@ public final class SimMember<R> implements MemberView {
         cluster.network().disconnect(id);
     }
 
-    /** The process dies, and with it whatever the disk had not synced. */
+    /** Simulates a power loss: kills the process, and may lose or tear its unsynced writes. */
     public void crash(String why) {
         if (isUp()) {
             cluster.trace().becomes(id, Trace.State.DOWN, "CRASHES:", why);
@@ -272,7 +283,7 @@ public final class SimMember<R> implements MemberView {
         }
     }
 
-    /** The process dies; its machine, and so what was written, stays. */
+    /** Kills the process. The machine keeps running, so unsynced writes are preserved. */
     public void exit(String why) {
         if (isUp()) {
             cluster.trace().becomes(id, Trace.State.DOWN, "EXITS:", why);
@@ -281,7 +292,7 @@ public final class SimMember<R> implements MemberView {
         }
     }
 
-    /** Ends the life in the orderly way, handing over leadership. */
+    /** Shuts the member down gracefully, transferring leadership first. */
     public void stopGracefully(Duration patience) {
         Group<R> stopping = present == null ? null : present.group();
         if (stopping == null) {
@@ -301,7 +312,10 @@ public final class SimMember<R> implements MemberView {
                 .isDone();
     }
 
-    /** The process dies; then one bit of its log turns over, with something behind it that tells of the loss. */
+    /**
+     * Crashes the member and flips one bit of its log. The bit is never in the last segment, so the corruption cannot
+     * be mistaken for a torn write.
+     */
     public void rot(Randomness choice) {
         crash("its disk rots");
         List<String> segments =
@@ -313,14 +327,14 @@ public final class SimMember<R> implements MemberView {
         }
     }
 
-    /** The process dies; then all files of its log are gone. */
+    /** Crashes the member and deletes all its log files. */
     public void loseLog() {
         crash("its log is lost");
         logFiles().forEach(disk::lose);
         survivingLog.forget();
     }
 
-    /** The process dies; then what its state machine kept by itself is gone, and all snapshots. */
+    /** Crashes the member, and deletes its snapshots and the persistent data of its state machine. */
     public void loseState() {
         crash("its state is lost");
         filesIn("/snapshot/").forEach(disk::lose);
@@ -328,7 +342,7 @@ public final class SimMember<R> implements MemberView {
         statesLost++;
     }
 
-    /** How often what the state machine kept by itself was lost so far. */
+    /** Returns how often the persistent data of the state machine has been deleted. */
     public int statesLost() {
         return statesLost;
     }
@@ -344,8 +358,8 @@ public final class SimMember<R> implements MemberView {
     }
 
     /**
-     * The disk is replaced by an empty one. Whoever does that says who the members are now: one that was told once more to
-     * found a cluster alone would do so.
+     * Crashes the member and replaces its disk with an empty one. A sole initial voter is reconfigured to join, as an
+     * operator would do, because it would otherwise bootstrap a second cluster.
      */
     public void wipe() {
         crash("its disk is lost");
@@ -356,7 +370,7 @@ public final class SimMember<R> implements MemberView {
         }
     }
 
-    /** One line: who, how, and where in its log. */
+    /** Returns one line with the member's ID, role, term and log indexes. */
     public String statusLine() {
         RaftServer server = server();
         if (server == null) {

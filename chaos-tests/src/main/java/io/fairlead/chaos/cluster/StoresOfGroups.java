@@ -7,7 +7,7 @@ import io.fairlead.raft.spi.Stores;
 import java.io.IOException;
 import java.util.function.LongFunction;
 
-/** Gives each group stores of its own; the directory tells which group it is. */
+/** Selects the stores of a Raft group by the group ID in the directory name. */
 final class StoresOfGroups implements Stores {
     private final LongFunction<Stores> ofGroup;
 
@@ -25,7 +25,7 @@ final class StoresOfGroups implements Stores {
         return of(directory).openSnapshots(disk, directory);
     }
 
-    /** Directories are {@code raft/GROUP/..}. */
+    /** Returns the stores for a directory of the form {@code raft/GROUP/...}. */
     private Stores of(String directory) {
         return ofGroup.apply(Long.parseLong(directory.split("/", -1)[1]));
     }

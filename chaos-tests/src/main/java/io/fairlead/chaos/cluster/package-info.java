@@ -1,6 +1,6 @@
 /**
- * Whole clusters of real members ({@link io.fairlead.raft.RaftNode} with its runtime, log and consensus core) on
- * simulated surroundings. Everything runs on the one thread that runs the simulation.
+ * Clusters of real members ({@link io.fairlead.raft.RaftNode} with its runtime, log and consensus core) in a simulated
+ * environment. Everything runs on the simulation thread.
  */
 @NullMarked
 package io.fairlead.chaos.cluster;

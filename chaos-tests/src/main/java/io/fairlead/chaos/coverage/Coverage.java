@@ -21,10 +21,10 @@ import org.jacoco.core.data.ExecutionDataReader;
 import org.jacoco.core.data.ExecutionDataStore;
 
 /**
- * What runs have reached of some packages. JaCoCo's agent notes which ways through the code were taken; it is asked after
- * each run, so that what is rare can be told from what is common.
+ * Collects the code coverage of simulation runs. The JaCoCo agent's data is read after each run, so that rarely
+ * executed code can be identified.
  *
- * <p><b>Threads:</b> one, which also does the runs: the agent's notes are the whole process's.
+ * <p><b>Threads:</b> must be used by the one thread that executes the runs, because the agent's data is process-wide.
  */
 public final class Coverage {
     private final IAgent agent;
@@ -36,10 +36,10 @@ public final class Coverage {
     }
 
     /**
-     * Begins to look.
+     * Starts collecting coverage.
      *
-     * @param example a class from the directory or archive in which the packages are
-     * @param packages their names, with slashes
+     * @param example any class from the directory or jar that contains the packages
+     * @param packages the package names, with slashes as separators
      * @throws IllegalStateException if the JVM was started without the agent
      */
     public static Coverage of(Class<?> example, List<String> packages) throws IOException {
@@ -56,11 +56,11 @@ public final class Coverage {
                 coverage.addAll(archive.getPath("/"), packages);
             }
         }
-        coverage.agent.reset(); // What was executed before the first run does not count.
+        coverage.agent.reset(); // Discard the coverage of code that was executed before the first run.
         return coverage;
     }
 
-    /** The directory or archive that a class was loaded from. */
+    /** Returns the directory or jar from which a class was loaded. */
     public static Path homeOf(Class<?> example) {
         try {
             return Path.of(
@@ -87,7 +87,7 @@ public final class Coverage {
         }
     }
 
-    /** A run is over, and the next one begins. */
+    /** Records the coverage of the run that has just ended, and resets the agent for the next one. */
     public void endRun() throws IOException {
         ExecutionDataStore executed = new ExecutionDataStore();
         ExecutionDataReader reader = new ExecutionDataReader(new ByteArrayInputStream(agent.getExecutionData(true)));
@@ -103,19 +103,18 @@ public final class Coverage {
         runs++;
     }
 
-    /** How many runs there were. */
     int runs() {
         return runs;
     }
 
-    /** The lines and branches of every file, as all runs together have reached them. */
+    /** Returns the line and branch coverage of each source file, over all runs. */
     Collection<ISourceFileCoverage> files() {
         CoverageBuilder builder = new CoverageBuilder();
         classes.values().forEach(probed -> probed.analyze(builder));
         return builder.getSourceFiles();
     }
 
-    /** The ways through the code that were taken, or not, by the name of their file. */
+    /** Returns the basic blocks and their execution counts, by source file name. */
     Map<String, List<Way>> ways() {
         Map<String, List<Way>> ways = new HashMap<>();
         for (ProbedClass probed : classes.values()) {
@@ -125,10 +124,10 @@ public final class Coverage {
     }
 
     /**
-     * A piece of code without a branch.
+     * A basic block: a piece of code without branches.
      *
-     * @param line where it ends
-     * @param runs in how many runs it was executed
+     * @param line the block's last source line
+     * @param runs the number of runs that executed the block
      */
     record Way(int line, int runs) {}
 }

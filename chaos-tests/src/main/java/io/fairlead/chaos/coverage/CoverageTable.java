@@ -14,7 +14,7 @@ import org.jacoco.core.analysis.ICounter;
 import org.jacoco.core.analysis.ILine;
 import org.jacoco.core.analysis.ISourceFileCoverage;
 
-/** Prints what a {@link Coverage} has found. */
+/** Prints the results of a {@link Coverage} as a table. */
 public final class CoverageTable {
     private static final String ROW = "%-24s %13s %15s   %s%n";
 
@@ -22,7 +22,7 @@ public final class CoverageTable {
     private final Map<String, List<Coverage.Way>> ways;
     private final Map<String, List<ISourceFileCoverage>> packages;
 
-    /** The table of what was reached until now. */
+    /** Creates a table of the coverage collected so far. */
     public CoverageTable(Coverage coverage) {
         this.runs = coverage.runs();
         this.ways = coverage.ways();
@@ -32,7 +32,7 @@ public final class CoverageTable {
                 .collect(Collectors.groupingBy(ISourceFileCoverage::getPackageName, TreeMap::new, Collectors.toList()));
     }
 
-    /** A row for each class and each package. */
+    /** Prints one row for each class and each package. */
     public void print(PrintStream out) {
         packages.forEach((name, files) -> {
             out.printf(
@@ -79,10 +79,10 @@ public final class CoverageTable {
     }
 
     /**
-     * The lines that no run reached, or not on every way, with their text.
+     * Prints the source lines that are not covered or have uncovered branches.
      *
-     * @param sources the directory with the sources' packages
-     * @param rare lines that at most so many runs reached on some way are printed, too
+     * @param sources the root directory of the sources
+     * @param rare also print lines with a block that at most this many runs executed
      */
     public void printLines(PrintStream out, Path sources, int rare) throws IOException {
         for (List<ISourceFileCoverage> files : packages.values()) {
@@ -99,7 +99,7 @@ public final class CoverageTable {
         }
     }
 
-    /** What is to be said of a file's lines, by their numbers. */
+    /** Returns a label for each uncovered, partly covered or rarely covered line of a file, by line number. */
     private Map<Integer, String> notes(ISourceFileCoverage file, int rare) {
         Map<Integer, String> notes = new TreeMap<>();
         for (Coverage.Way way : waysOf(file)) {

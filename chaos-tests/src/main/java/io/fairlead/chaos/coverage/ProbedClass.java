@@ -12,7 +12,7 @@ import org.jacoco.core.data.ExecutionData;
 import org.jacoco.core.data.ExecutionDataStore;
 import org.jspecify.annotations.Nullable;
 
-/** One class, and how many runs came past each of the probes that JaCoCo has put into it. */
+/** Counts, for each JaCoCo probe in one class, how many runs executed it. */
 final class ProbedClass {
     private final byte[] code;
     private final @Nullable IClassCoverage shape;
@@ -25,7 +25,7 @@ final class ProbedClass {
         this.shape = builder.getClasses().stream().findFirst().orElse(null);
     }
 
-    /** Tells if there is anything to execute in it. */
+    /** Returns whether the class contains executable code. */
     boolean hasCode() {
         return shape != null;
     }
@@ -42,7 +42,7 @@ final class ProbedClass {
         return shape().getId();
     }
 
-    /** The file it was compiled from, with its package. */
+    /** Returns the path of the class's source file, including its package. */
     String file() {
         return shape().getPackageName() + "/" + shape().getSourceFileName();
     }
@@ -56,7 +56,7 @@ final class ProbedClass {
         }
     }
 
-    /** Shows what all runs together have executed. */
+    /** Adds the combined coverage of all runs to {@code builder}. */
     void analyze(CoverageBuilder builder) {
         boolean[] executed = new boolean[runsOfProbe.length];
         for (int i = 0; i < executed.length; i++) {
@@ -65,7 +65,10 @@ final class ProbedClass {
         analyze(executed, builder);
     }
 
-    /** One for each probe that stands for something written in the source, and executed more than once in a process. */
+    /**
+     * Returns a block for each probe that maps to a source line. Static initializers are excluded, because they run
+     * only once per JVM.
+     */
     List<Coverage.Way> ways() {
         List<Coverage.Way> ways = new ArrayList<>();
         for (int i = 0; i < runsOfProbe.length; i++) {

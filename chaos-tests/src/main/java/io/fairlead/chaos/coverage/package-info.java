@@ -1,4 +1,7 @@
-/** Which of the library's code simulations reach, by JaCoCo's agent: for {@code bin/chaos coverage} alone. One thread. */
+/**
+ * Measures with the JaCoCo agent which library code the simulations cover. Only {@code bin/chaos coverage} uses this
+ * package. It is not thread-safe.
+ */
 @NullMarked
 package io.fairlead.chaos.coverage;
 

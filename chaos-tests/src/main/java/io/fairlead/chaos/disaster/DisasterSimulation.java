@@ -33,12 +33,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One disaster: a cluster lives through faults, then all its machines die, a majority of them for good, as far as the
- * operator knows. The cluster goes on with a survivor, under another number; old members come back with the data they had,
- * all of them if it so happens, and others join. Both clusters are held to all invariants, each to its own.
+ * Simulates one disaster recovery. A cluster runs under faults, then all its machines crash and the operator declares a
+ * majority lost. One survivor forms a cluster with a new ID. New members join it, and any number of old members restart
+ * with their data. The invariants are checked separately for both clusters.
  *
- * <p>What may be lost is what was acknowledged and is not in the survivor's log; the tool has to have named it. Among
- * several survivors none is chosen that lacks what another one has of what is committed.
+ * <p>An acknowledged write may be lost only if it is not in the survivor's log and the tool has warned of it. The
+ * chosen survivor must have every committed entry that another survivor has.
  *
  * <p><b>Threads:</b> one.
  */
@@ -72,13 +72,13 @@ public final class DisasterSimulation {
     private long acknowledged;
 
     /**
-     * What came of a disaster.
+     * The result of a disaster simulation.
      *
-     * @param failure what was wrong; empty if nothing was
-     * @param recovered whether a survivor was found to go on with
-     * @param lost how many acknowledged writes were lost, by right
-     * @param returned how many old members came back
-     * @param acknowledged how many writes the new cluster took
+     * @param failure a description of the violation; empty if the run passed
+     * @param recovered whether the cluster was recovered from a survivor
+     * @param lost the number of acknowledged writes that were legitimately lost
+     * @param returned the number of old members that restarted
+     * @param acknowledged the number of writes that the new cluster acknowledged
      */
     public record Outcome(String failure, boolean recovered, long lost, long returned, long acknowledged) {}
 
@@ -98,9 +98,9 @@ public final class DisasterSimulation {
     }
 
     /**
-     * Runs the disaster of a seed. Ids of what can be found beside Raft's: D1 the tool objects to every survivor; D2
-     * something is lost that must not be; D3 an old member is let back; D4 the cluster does not go on; D5 the tool did not
-     * say what may be lost.
+     * Runs the disaster simulation of a seed. In addition to Raft's invariants, it reports these failures: D1, the tool
+     * rejects every survivor; D2, avoidable data loss; D3, an old member enters the new cluster; D4, the new cluster
+     * makes no progress; D5, data loss of which the tool did not warn.
      */
     public static Outcome run(long seed, boolean echo) {
         DisasterSimulation simulation = new DisasterSimulation(seed, echo);
@@ -134,7 +134,7 @@ public final class DisasterSimulation {
         clients.stop();
         List<SimMember<Long>> survivors = survivors(cutOff);
         if (survivors.isEmpty()) {
-            return; // The membership is such that nobody can be without a majority, or on the way to be so.
+            return; // The configuration has too few voters for a minority to survive.
         }
         Operator operator = new Operator(cluster);
         Optional<Operator.Recovered> done = operator.recover(survivors);
@@ -145,7 +145,10 @@ public final class DisasterSimulation {
         }
     }
 
-    /** Often a leader goes on alone for a while, and what it writes is not what the others commit meanwhile. */
+    /**
+     * In half of the runs, isolates the leader for a while, so that its log diverges from the entries that the others
+     * commit. Returns the isolated leader, or null.
+     */
     private @Nullable SimMember<Long> cutOffALeader() {
         SimMember<Long> leader = cluster.leader().orElse(null);
         if (leader == null || random.chance(0.5)) {
@@ -164,7 +167,10 @@ public final class DisasterSimulation {
         }
     }
 
-    /** A minority of the voters, in the configuration that all of them know; the others are lost, or seem to be. */
+    /**
+     * Chooses the survivors: a random minority of the voters in the members' configurations. The other voters are
+     * declared lost.
+     */
     private List<SimMember<Long>> survivors(@Nullable SimMember<Long> likely) throws IOException {
         List<SimMember<Long>> all = new ArrayList<>();
         TreeSet<Long> voters = new TreeSet<>();
@@ -189,7 +195,7 @@ public final class DisasterSimulation {
                 : List.copyOf(all.subList(0, Math.min(all.size(), (int) random.between(1L, most))));
     }
 
-    // ------------------------------------------------------------------------------------ the cluster goes on
+    // Running the recovered cluster
 
     private void goOn(Operator.Recovered done, JournalClients before, List<SimMember<Long>> survivors)
             throws IOException {
@@ -229,7 +235,7 @@ public final class DisasterSimulation {
         checkContent(done.plan(), log, before, clients, numbersOf(base));
     }
 
-    /** The survivor's next lives are those of a member of another cluster. */
+    /** Restarts the survivor under the new cluster ID, and returns clients for that cluster. */
     private JournalClients rename(SimMember<Long> base, long clusterId) throws IOException {
         LogStore.Recovered log =
                 new LogInspector(mount(base), OfflineGroups.directoryOf(SimCluster.GROUP) + "/log").recovered();
@@ -253,10 +259,13 @@ public final class DisasterSimulation {
         cluster.scheduler().after(random.below(9_000) * MILLIS, LABEL, action);
     }
 
-    /** An old member comes back with its old data, after somebody has tried to have it take part in the new cluster. */
+    /**
+     * Checks that an old member cannot start in the new cluster with its old data, and then restarts it in the old
+     * cluster.
+     */
     private void comeBack(SimMember<Long> member, long clusterId) {
         if (random.chance(0.3) || member.isUp()) {
-            return; // Lost indeed.
+            return; // Some old members never restart.
         }
         member.isOf(clusterId);
         if (member.startsWrongly()) {
@@ -267,7 +276,7 @@ public final class DisasterSimulation {
         returned++;
     }
 
-    /** Members join that have never been in any cluster, two at most. */
+    /** Adds up to two members with empty disks to the recovered cluster. Returns false if that fails. */
     private boolean join(SimMember<Long> base, long clusterId) {
         List<Member> voters = new ArrayList<>();
         voters.add(SimCluster.memberOf(base.id()));
@@ -347,9 +356,9 @@ public final class DisasterSimulation {
         return member.machine() instanceof Journal journal ? journal.numbers() : new java.util.TreeMap<>();
     }
 
-    // ------------------------------------------------------------------------------------------- what must hold
+    // Safety checks
 
-    /** Nobody is in the new cluster's configurations but the survivor and who was added to it. */
+    /** Checks that the new cluster has no voters other than the survivor and the members added after recovery. */
     private void checkMembers() {
         for (Long id : welcome) {
             RaftServer server = cluster.member(id).server();
@@ -362,7 +371,7 @@ public final class DisasterSimulation {
         }
     }
 
-    /** Whoever the tool prefers has whatever the others have of what is known to be committed. */
+    /** Checks that the chosen survivor has every committed entry that any other survivor has. */
     private void checkComparison(GroupState had, SimMember<Long> base, List<SimMember<Long>> survivors) {
         ClusterLog logs = cluster.checks().logs();
         for (SimMember<Long> other : survivors) {
@@ -376,7 +385,7 @@ public final class DisasterSimulation {
         }
     }
 
-    /** The entry behind which, as the tool says, something may be lost. */
+    /** Returns the log index after which, according to the recovery tool's warning, entries may be lost. */
     private static long announcedLoss(RecoveryPlan plan) {
         Pattern sentence = Pattern.compile("entries that other members committed after entry (\\d+) .*lost");
         return plan.consequences().stream()

@@ -9,11 +9,11 @@ import java.io.InputStream;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Remembers every command, a number that is used once, under its index, and answers with that. */
+/** A state machine that records each command, a unique number, under its log index, and returns that index. */
 final class Journal implements StateMachine<Long> {
     private TreeMap<Long, Long> numbers = new TreeMap<>();
 
-    /** What was applied, by index. */
+    /** Returns the applied values by log index. */
     SortedMap<Long, Long> numbers() {
         return numbers;
     }

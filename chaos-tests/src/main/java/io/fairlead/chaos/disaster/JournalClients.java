@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Clients of one cluster: they write numbers through any of its members, each number once, read now and then, and remember
- * what they were told was done.
+ * Clients that write unique numbers through random members of one cluster, occasionally read, and record which writes
+ * were acknowledged.
  *
  * <p><b>Threads:</b> one.
  */
@@ -28,7 +28,11 @@ final class JournalClients {
     private long written;
     private boolean running = true;
 
-    /** @param firstNumber what they write counts from here on, so that no two clusters write the same */
+    /**
+     * Creates and starts the clients.
+     *
+     * @param firstNumber the first value to write, chosen so that no two clusters write the same value
+     */
     JournalClients(SimCluster<Long> cluster, long clusterId, long firstNumber) {
         this.cluster = cluster;
         this.clusterId = clusterId;
@@ -37,12 +41,12 @@ final class JournalClients {
         think();
     }
 
-    /** The numbers that were said to be written, by the index that was told. */
+    /** Returns the acknowledged values, by the log index in the response. */
     SortedMap<Long, Long> acknowledged() {
         return acknowledged;
     }
 
-    /** Tells if this number may have been written by them. */
+    /** Returns whether these clients have proposed the given value. */
     boolean mayHaveWritten(long number) {
         return number >= firstNumber && number < firstNumber + written;
     }

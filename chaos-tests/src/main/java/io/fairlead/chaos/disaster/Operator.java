@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Does what the manual says: collects the reports of the survivors, declares the others lost, takes the first survivor
- * against whom the tool has no objection, and runs the tool on its disk until it has come to an end, however often the
- * machine dies meanwhile.
+ * Simulates an operator who follows the disaster recovery procedure: collects the survivors' reports, declares the
+ * other members lost, and picks the first survivor that the tool accepts. Runs the tool on that disk, again after each
+ * crash, until it completes.
  */
 final class Operator {
     private static final int MAX_OPERATIONS = 45;
@@ -34,16 +34,16 @@ final class Operator {
     }
 
     /**
-     * What was done.
+     * The result of a recovery.
      *
-     * @param base the survivor that the cluster goes on with
-     * @param plan what the tool was told, and says about it
-     * @param before what the survivor had
-     * @param clusterId the cluster's new number
+     * @param base the survivor from which the new cluster starts
+     * @param plan the tool's inputs and warnings
+     * @param before the survivor's state before the recovery
+     * @param clusterId the new cluster ID
      */
     record Recovered(SimMember<Long> base, RecoveryPlan plan, Survivor before, long clusterId) {}
 
-    /** What the tool has objected to. */
+    /** Returns the reasons for which the recovery tool has rejected survivors. */
     List<String> objections() {
         return objections;
     }
@@ -84,7 +84,7 @@ final class Operator {
         return Survivor.in(member.disk().mount((operation, path, bytes) -> {}));
     }
 
-    /** Runs the tool again and again until it comes to an end; answers the cluster's number then. */
+    /** Runs the recovery tool, again after each injected crash, until it completes. Returns the new cluster ID. */
     private long run(SimMember<Long> base, RecoveryPlan plan) throws IOException {
         while (true) {
             try {
@@ -110,7 +110,7 @@ final class Operator {
             return clusterId;
         } finally {
             if (random.chance(0.5)) {
-                base.disk().crash(); // The machine is switched off.
+                base.disk().crash(); // Simulate a power loss right after the tool ends.
             }
         }
     }

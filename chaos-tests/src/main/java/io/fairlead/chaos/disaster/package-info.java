@@ -1,6 +1,6 @@
 /**
- * Disasters under the simulator: a majority is gone for good, an operator runs the real tool on a survivor's simulated
- * disk, and the cluster goes on under another number while what is left of the old one comes back.
+ * Simulates disaster recovery after permanent quorum loss. An operator runs the real recovery tool on a survivor's
+ * simulated disk, and the cluster continues under a new ID while members of the old cluster come back.
  */
 @NullMarked
 package io.fairlead.chaos.disaster;

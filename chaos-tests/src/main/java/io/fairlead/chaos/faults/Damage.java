@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Destroys what members promised to keep: of one voter at a time what the others can give back, which is then demanded of
- * them; or, if that is asked for, whatever of fewer than half of them, who may then refuse to start, but must never be
- * wrong without a word. What a majority loses is lost by right.
+ * Destroys durable data in one of two ways. Data loss affects one voter at a time, which must then repair itself from
+ * its peers. Corruption is injected only on request and affects a minority of the members, which may refuse to start
+ * but must not violate safety. A majority is never affected, because Raft cannot survive that.
  */
 final class Damage {
-    /** Longer than a leader can believe somebody whole that is not: a pause included. */
+    /** An upper bound on how long a leader can remain unaware of a member's data loss, including a process pause. */
     private static final long FRESH_NANOS = 5_000_000_000L;
 
     private final Nemesis nemesis;
@@ -31,8 +31,8 @@ final class Damage {
     }
 
     /**
-     * Tells if a leader may not know of the newest loss. Then no change of the membership should be asked for: it would
-     * make the loser one of two that are needed, and nobody could help but an operator.
+     * Returns whether the last data loss is so recent that the leader may not know of it. The membership must not
+     * change then: the affected member could become one of two voters, which only an operator can repair.
      */
     boolean isFresh() {
         return cluster.scheduler().now() - lastLossAt < FRESH_NANOS;
@@ -69,8 +69,8 @@ final class Damage {
     }
 
     /**
-     * One voter of three or more loses something, if all others are there and have lost nothing, and no other
-     * configuration may come into force in which that is not enough.
+     * Makes one of at least three voters lose data. Does nothing unless all other voters are running and intact, and no
+     * membership change is pending.
      */
     void lose(Fault fault, Randomness random) {
         SimMember<?> leader = cluster.leader().orElse(null);
@@ -99,7 +99,10 @@ final class Damage {
         nemesis.restartLater(member, random.chance(0.5) ? random.below(5_000_000) : fault.duration());
     }
 
-    /** One that still goes by a configuration of two, which the leader has never heard of, counts on both. */
+    /**
+     * Returns whether a voter is intact and can tolerate a peer's data loss. It cannot if it still uses a joint or
+     * two-voter configuration, even one that the leader does not know.
+     */
     private boolean isIntact(long voter) {
         RaftServer server = cluster.member(voter).server();
         return server != null

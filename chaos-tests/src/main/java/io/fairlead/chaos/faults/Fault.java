@@ -1,13 +1,13 @@
 package io.fairlead.chaos.faults;
 
 /**
- * One thing that will go wrong.
+ * One fault of a fault plan.
  *
- * @param number its place in the plan that was drawn
- * @param kind what
- * @param at when it begins, in nanoseconds of virtual time
- * @param duration how long it lasts, if that means something
- * @param choice decides whom it hits, and how hard
+ * @param number the fault's index in the original plan
+ * @param kind the kind of fault
+ * @param at the start time, in virtual nanoseconds
+ * @param duration the duration in nanoseconds, for kinds that have one
+ * @param choice the seed that selects the fault's target and severity
  */
 public record Fault(int number, FaultKind kind, long at, long duration, long choice) {
     @Override

@@ -3,67 +3,67 @@ package io.fairlead.chaos.faults;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** What can go wrong, each to be switched on and off alone. The ids appear in plans and reports. */
+/** The kinds of fault, each of which can be enabled separately. Their IDs appear in fault plans and reports. */
 public enum FaultKind {
-    /** Every link has its own delay. */
+    /** Each network link gets its own random delay. */
     NET_DELAY("net.delay", Sort.WHOLE_RUN),
-    /** Links lose messages. */
+    /** Network links drop messages at random. */
     NET_LOSS("net.loss", Sort.WHOLE_RUN),
-    /** Links deliver messages twice. */
+    /** Network links deliver some messages twice. */
     NET_DUPLICATE("net.dup", Sort.WHOLE_RUN),
-    /** Messages come again seconds later, when terms have changed. */
+    /** Some messages are delivered again seconds later, when the term may have changed. */
     NET_OLD_TERM("net.oldterm", Sort.WHOLE_RUN),
-    /** Links hold few messages and drop the others. */
+    /** Network links allow only a few messages in flight, and drop most further ones. */
     NET_CAPACITY("net.capacity", Sort.WHOLE_RUN),
-    /** A link holds everything and then lets it go at once. */
+    /** A network link holds back all messages for a while, and then delivers them in a burst. */
     NET_CLOG("net.clog", Sort.EPISODE),
-    /** A connection breaks with frames half sent: what is under way on it is lost, and its sender is told. */
+    /** A connection is reset: its in-flight messages are lost, and the sender is notified. */
     NET_RESET("net.reset", Sort.EPISODE),
-    /** One kind of message does not get through one way. */
+    /** One direction of a link drops all messages of one type. */
     NET_TYPE_FILTER("net.typefilter", Sort.EPISODE),
-    /** Two groups do not see each other. */
+    /** The network is partitioned into two sets of members of random size. */
     PART_SPLIT("part.split", Sort.EPISODE),
-    /** Two halves do not see each other: of an even number, neither is a majority. */
+    /** The network is partitioned into two halves. With an even number of members, neither is a majority. */
     PART_HALVES("part.halves", Sort.EPISODE),
-    /** One member is alone, more often than not the leader. */
+    /** One member, usually the leader, is isolated from all others. */
     PART_ISOLATE("part.isolate", Sort.EPISODE),
-    /** A member can send but not hear, or the other way round. */
+    /** A member can send but not receive, or receive but not send. */
     PART_ASYMMETRIC("part.asym", Sort.EPISODE),
-    /** Two halves see only one common member. */
+    /** The network is partitioned into two halves, except for one member that reaches both. */
     PART_BRIDGE("part.bridge", Sort.EPISODE),
-    /** Every member sees a majority, and hardly two the same one. */
+    /** Each member reaches only its neighbors in a ring, so members see different majorities. */
     PART_RING("part.ring", Sort.EPISODE),
-    /** A process dies; un-synced data is lost; it starts again after a while. */
+    /** A machine crashes, may lose unsynced data, and restarts later. */
     PROC_CRASH("proc.crash", Sort.EPISODE),
-    /** All processes die at once. */
+    /** All machines crash at the same time. */
     PROC_CRASH_ALL("proc.crashall", Sort.EPISODE),
-    /** A process dies right at a dangerous point, such as after its vote was sent. */
+    /** A machine crashes at a critical point of the protocol, for example right after sending a vote. */
     PROC_TRIGGER("proc.trigger", Sort.WHOLE_RUN),
-    /** A process is killed, its machine goes on; it starts again at once or later. */
+    /** A process is killed without losing unsynced data, and restarts immediately or later. */
     PROC_EXIT("proc.exit", Sort.EPISODE),
-    /** A process is stopped in the orderly way and started again. */
+    /** A process is shut down gracefully and restarted. */
     PROC_STOP("proc.stop", Sort.EPISODE),
-    /** A process stands still, as in a garbage collection. */
+    /** A process pauses, as in a long garbage collection. */
     PROC_PAUSE("proc.pause", Sort.EPISODE),
     /** A process runs many times slower. */
     PROC_SLOW("proc.slow", Sort.EPISODE),
-    /** A process dies in the middle of a disk operation. */
+    /** A machine crashes during a disk operation. */
     DISK_CRASH("disk.crash", Sort.WHOLE_RUN),
-    /** Disks are slow. */
+    /** A disk has a high sync latency for a while. */
     DISK_SLOW("disk.slow", Sort.EPISODE),
-    /** A disk does not answer for a while. */
+    /** A disk stalls for a while. */
     DISK_STUCK("disk.stuck", Sort.EPISODE),
-    /** A disk fails now and then; the member has to stop. */
+    /** Some disk writes and syncs fail, which forces the member to stop. */
     DISK_ERROR("disk.eio", Sort.EPISODE),
-    /** A disk cannot be read now and then; the member has to stop. */
+    /** Some disk reads fail, which forces the member to stop. */
     DISK_READ_ERROR("disk.eio.read", Sort.EPISODE),
     /** A disk is full for a while. */
     DISK_FULL("disk.enospc", Sort.EPISODE),
-    /** A bit of what was synced turns over. */
+    /** One bit of synced data is flipped. */
     DISK_ROT("disk.bitflip", Sort.DAMAGE),
-    /** A write lands elsewhere in its file. */
+    /** A write goes to the wrong offset of its file. */
     DISK_MISDIRECT("disk.misdirect", Sort.DAMAGE),
-    /** A disk is replaced by an empty one, and the member comes back under its old name. */
+    /** A disk is replaced with an empty one, and the member restarts with its old ID. */
     DISK_WIPE("proc.wipe", Sort.DAMAGE),
     /** Clocks run at different rates. */
     CLOCK_DRIFT("clock.drift", Sort.WHOLE_RUN),
@@ -71,30 +71,30 @@ public enum FaultKind {
     CLOCK_STEP("clock.step", Sort.EPISODE),
     /** The monotonic clock jumps forward. */
     CLOCK_JUMP("clock.monojump", Sort.EPISODE),
-    /** Members come, go, and change their part. */
+    /** Members are added, removed, promoted or demoted. */
     CONFIG_CHANGE("cfg.change", Sort.EPISODE),
-    /** Leadership is handed over. */
+    /** Leadership is transferred to another member. */
     CONFIG_TRANSFER("cfg.transfer", Sort.EPISODE),
-    /** A snapshot is taken. */
+    /** A member is made to take a snapshot. */
     SNAPSHOT("snap.force", Sort.EPISODE),
-    /** A process dies, and a bit of its log has turned over when it comes back. */
+    /** A member crashes, and restarts with a flipped bit in its log. */
     LOSS_BIT("loss.bit", Sort.EPISODE),
-    /** A process dies, and its log is gone when it comes back. */
+    /** A member crashes, and restarts without its log. */
     LOSS_LOG("loss.log", Sort.EPISODE),
-    /** A process dies, and what its state machine kept is gone when it comes back, snapshots too. */
+    /** A member crashes, and restarts without its snapshots and the persistent data of its state machine. */
     LOSS_STATE("loss.state", Sort.EPISODE),
-    /** A process dies, and its disk is an empty one when it comes back. */
+    /** A member crashes, and restarts with an empty disk. */
     LOSS_DISK("loss.disk", Sort.EPISODE);
 
-    /** How long a kind of fault works. */
+    /** Classifies fault kinds by how long they last. */
     public enum Sort {
-        /** From the beginning to the end of the faulty phase. */
+        /** The fault is active during the whole fault injection phase. */
         WHOLE_RUN,
-        /** At some moments, for some time. */
+        /** The fault starts at random times, and lasts for a limited time. */
         EPISODE,
         /**
-         * At some moments, for ever: destroys what a member promised to keep. Only asked for by name, because until a
-         * member can be refilled from its peers all it can do is refuse to start.
+         * The fault permanently corrupts durable data. It is injected only if requested by name, because the member may
+         * refuse to start afterwards.
          */
         DAMAGE
     }
@@ -107,17 +107,17 @@ public enum FaultKind {
         this.sort = sort;
     }
 
-    /** The name in plans and reports. */
+    /** Returns the ID of this fault kind, as used in fault plans and reports. */
     public String id() {
         return id;
     }
 
-    /** How long this kind works. */
+    /** Returns the category that says how long faults of this kind last. */
     public Sort sort() {
         return sort;
     }
 
-    /** The kind of this id. */
+    /** Returns the fault kind with the given ID. */
     public static FaultKind of(String id) {
         for (FaultKind kind : values()) {
             if (kind.id.equals(id)) {

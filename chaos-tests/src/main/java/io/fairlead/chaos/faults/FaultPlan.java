@@ -9,25 +9,26 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Everything that will go wrong in a run. Drawn from a seed, and then explicit, so that it can be made smaller.
+ * The faults to inject in a run. The plan is generated from a seed and kept as a list, so that it can be shrunk after a
+ * failure.
  *
- * @param faults in the order of their times
- * @param drawn how many there were before the plan was made smaller
+ * @param faults the faults, sorted by start time
+ * @param drawn the number of faults before shrinking
  */
 public record FaultPlan(List<Fault> faults, int drawn) {
     private static final long MILLIS = 1_000_000;
 
-    /** Freezes the list. */
+    /** Makes an immutable copy of the list of faults. */
     public FaultPlan {
         faults = List.copyOf(faults);
     }
 
-    /** Nothing goes wrong. */
+    /** Returns a plan without faults. */
     public static FaultPlan none() {
         return new FaultPlan(List.of(), 0);
     }
 
-    /** Draws faults of these kinds for a phase of {@code duration} nanoseconds. */
+    /** Generates random faults of the given kinds for a phase of {@code duration} nanoseconds. */
     public static FaultPlan draw(long seed, Set<FaultKind> kinds, long duration) {
         List<Fault> faults = new ArrayList<>();
         for (FaultKind kind : kinds) {
@@ -52,26 +53,26 @@ public record FaultPlan(List<Fault> faults, int drawn) {
         return new FaultPlan(faults, faults.size());
     }
 
-    /** Only the faults with these numbers. */
+    /** Returns a plan that contains only the faults with the given numbers. */
     public FaultPlan keeping(List<Integer> numbers) {
         Set<Integer> wanted = Set.copyOf(numbers);
         return new FaultPlan(
                 faults.stream().filter(fault -> wanted.contains(fault.number())).toList(), drawn);
     }
 
-    /** Tells if nothing was left out of what was drawn. */
+    /** Returns whether the plan still contains all generated faults. */
     public boolean isWhole() {
         return faults.size() == drawn;
     }
 
-    /** The numbers of the faults, with commas between; -1 if there are none. */
+    /** Returns the numbers of the faults, separated by commas; "-1" if the plan is empty. */
     public String numbers() {
         return faults.isEmpty()
                 ? "-1"
                 : faults.stream().map(fault -> String.valueOf(fault.number())).collect(Collectors.joining(","));
     }
 
-    /** The kinds of fault in this plan. */
+    /** Returns the kinds of fault in this plan. */
     public Set<FaultKind> kinds() {
         EnumSet<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         faults.forEach(fault -> kinds.add(fault.kind()));

@@ -14,7 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Changes who is a member: adds, removes, replaces, promotes, demotes, one or many at a time. */
+/** Requests random membership changes that add, remove, replace, promote or demote one or more members. */
 final class MembershipNemesis {
     private final SimCluster<?> cluster;
     private final boolean asksWrongly;
@@ -31,7 +31,7 @@ final class MembershipNemesis {
         this.asksWrongly = Rarities.has(cluster.seed());
     }
 
-    /** Tells if a change that was asked for may still be on its way. */
+    /** Returns whether a requested membership change is still pending. Forgets the completed requests. */
     boolean isChanging() {
         requests.removeIf(request -> !request.isOpen());
         return !requests.isEmpty();

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Carries out a plan of faults on a cluster, and undoes it.
+ * Injects the faults of a plan into a cluster, and removes them again.
  *
  * <p><b>Threads:</b> one.
  */
@@ -51,7 +51,7 @@ public final class Nemesis {
     private final Map<FaultKind, Long> counts = new EnumMap<>(FaultKind.class);
     private boolean active = true;
 
-    /** A nemesis of this cluster, which may change who is a member if the plan says so. */
+    /** Creates a fault injector for a cluster. It also changes the membership if the plan says so. */
     public Nemesis(SimCluster<?> cluster) {
         this.cluster = cluster;
         this.ids = List.copyOf(cluster.members().keySet());
@@ -61,7 +61,7 @@ public final class Nemesis {
         this.damage = new Damage(this, cluster, membership);
     }
 
-    /** Sets everything up to go wrong as planned. */
+    /** Schedules all faults of a plan. */
     public void carryOut(FaultPlan plan) {
         for (Fault fault : plan.faults()) {
             cluster.scheduler().at(fault.at(), LABEL, () -> {
@@ -72,7 +72,7 @@ public final class Nemesis {
         }
     }
 
-    /** How often each kind of fault was injected. */
+    /** Returns how often each kind of fault was injected. */
     public Map<FaultKind, Long> counts() {
         return counts;
     }
@@ -107,7 +107,7 @@ public final class Nemesis {
             case DISK_SLOW, DISK_STUCK, DISK_ERROR, DISK_READ_ERROR, DISK_FULL ->
                 spoilDisk(target(random), fault, random);
             case DISK_ROT, DISK_MISDIRECT, DISK_WIPE -> damage.inflict(fault, target(random), random);
-            case CLOCK_DRIFT -> {} // The cluster was built with it.
+            case CLOCK_DRIFT -> {} // Clock drift is set when the cluster is created.
             case CLOCK_STEP -> target(random).clock().stepWall(random.between(-288_000, 288_000));
             case CLOCK_JUMP -> target(random).clock().jump(random.logUniform(MILLIS, 5_000 * MILLIS));
             case CONFIG_CHANGE -> {
@@ -129,13 +129,13 @@ public final class Nemesis {
         });
     }
 
-    /** The leader more often than chance would have it: that is where faults hurt. */
+    /** Picks the target of a fault. Prefers the leader, where faults have the greatest effect. */
     private SimMember<?> target(Randomness random) {
         SimMember<?> leader = cluster.leader().orElse(null);
         return leader != null && random.chance(0.5) ? leader : cluster.member(random.pick(ids));
     }
 
-    // ---------------------------------------------------------------------------------------------- network
+    // Network faults
 
     private LinkFaults link(Randomness random) {
         return cluster.network().link(random.pick(ids), random.pick(ids));
@@ -200,14 +200,14 @@ public final class Nemesis {
         };
     }
 
-    // -------------------------------------------------------------------------------------------- processes
+    // Process and disk faults
 
     private void down(SimMember<?> member, Consumer<SimMember<?>> how, Fault fault, Randomness random) {
         how.accept(member);
         restartLater(member, random.chance(0.3) ? random.below(5 * MILLIS) : fault.duration());
     }
 
-    /** Starts a member again, if it is down by then; some stay down until all is healed. */
+    /** Restarts a member after a delay, if it is down then. If fault injection ends first, the restart is skipped. */
     void restartLater(SimMember<?> member, long delay) {
         later(delay, member::start);
     }
@@ -266,7 +266,7 @@ public final class Nemesis {
         }
     }
 
-    // ---------------------------------------------------------------------------------------- administration
+    // Administrative operations
 
     private void transfer(Randomness random) {
         RaftGroup<?> group = target(random).group();
@@ -286,18 +286,18 @@ public final class Nemesis {
         stage.exceptionally(failure -> null).toCompletableFuture().isDone();
     }
 
-    /** Tells if a change of the membership was asked for, and has not come to its end. */
+    /** Returns whether a requested membership change is still pending. */
     public boolean isChangingMembers() {
         return membership.isChanging();
     }
 
-    /** Ends all faults: the network, disks and clocks behave, everybody is up. */
+    /** Ends all faults, and restarts the members that are down. */
     public void healAll() {
         end();
         cluster.members().values().forEach(SimMember::start);
     }
 
-    /** Ends all faults; who is down stays down. */
+    /** Ends all faults, without restarting the members that are down. */
     public void end() {
         active = false;
         triggers.disarm();

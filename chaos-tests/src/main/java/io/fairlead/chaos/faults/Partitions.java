@@ -4,13 +4,13 @@ import io.fairlead.chaos.sim.SimNetwork;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The partitions that are in force: a link is blocked while any of them blocks it. */
+/** The active network partitions. A link is blocked while any of them blocks it. */
 final class Partitions {
     private final SimNetwork network;
     private final List<Long> members;
     private final List<Partition> active = new ArrayList<>();
 
-    /** Tells which links do not work. */
+    /** A network partition, defined by the links that it blocks. */
     interface Partition {
         boolean blocks(long from, long to);
     }

@@ -19,8 +19,8 @@ import io.fairlead.raft.message.SnapshotChunk;
 import io.fairlead.raft.message.TimeoutNow;
 
 /**
- * Lets processes die right at the points where a promise is made or a role changes: uniformly random crashes hardly ever
- * hit them, and that is where the classical defects of Raft implementations are.
+ * Crashes members at critical points, such as votes, acknowledgments and role changes. The classic bugs of Raft
+ * implementations are at these points, and crashes at random times rarely hit them.
  */
 final class Triggers {
     private static final long LABEL = 7;
@@ -98,7 +98,7 @@ final class Triggers {
         return false;
     }
 
-    /** A snapshot was taken or taken over; the log is not yet cut. */
+    /** May crash a member that has just taken or installed a snapshot, and has not yet compacted its log. */
     private void onSnapshot(MemberView member) {
         if (armed && onSnapshot > 0 && random.chance(onSnapshot)) {
             long delay = random.logUniform(1, 10_000_000);

@@ -1,4 +1,4 @@
-/** What goes wrong, when, and for whom: kinds of faults, plans of them drawn from a seed, and what carries them out. */
+/** Fault injection: the kinds of fault, fault plans generated from a seed, and the nemesis that executes them. */
 @NullMarked
 package io.fairlead.chaos.faults;
 

@@ -12,8 +12,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server of {@link AbstractRaft}: figure 2's variables as they were at its last step, and every message that was ever
- * sent to it. Messages are never removed when they are received: the network may repeat, lose and delay them as it likes.
+ * One server in the {@link AbstractRaft} model: the variables of figure 2 of the Raft paper after its last step, and
+ * all messages ever sent to it. Messages are kept after delivery, because the network may duplicate, drop or delay
+ * them.
  */
 final class AbstractMember {
     long currentTerm;
@@ -24,7 +25,7 @@ final class AbstractMember {
     Configuration configuration = Configuration.empty();
     boolean started;
 
-    /** The latest term that a message to this server carries. */
+    /** The highest term in any message sent to this server. */
     long latestTermHeard;
 
     /** The snapshots that leaders have offered to this server. */
@@ -32,22 +33,25 @@ final class AbstractMember {
 
     long latestSnapshot;
 
-    /** By term: who asked for this server's vote, and how its log ended. */
+    /** For each term, the candidates that requested this server's vote, with their last log entries. */
     final TreeMap<Long, Map<Long, EntryId>> voteRequests = new TreeMap<>();
 
-    /** By term: who sent this server its vote. */
+    /** For each term, the members that granted their vote to this server. */
     final TreeMap<Long, Set<Long>> votesGranted = new TreeMap<>();
 
-    /** By term: what the leader of that term sent to this server. */
+    /** For each term, a summary of the messages that its leader sent to this server. */
     final TreeMap<Long, FromLeader> fromLeaders = new TreeMap<>();
 
-    /** By term: what each server acknowledged to this one. */
+    /** For each term, the indexes that each follower acknowledged to this server. */
     private final TreeMap<Long, PerMember<Acknowledged>> acknowledged = new TreeMap<>();
 
     private long lastAcknowledgedTerm;
     private @Nullable PerMember<Acknowledged> lastAcknowledged;
 
-    /** The highest index that a server acknowledged, and the highest that counts, because it has forgotten no vote. */
+    /**
+     * The highest index that a follower has acknowledged, and the highest that counts toward a quorum. Acknowledgments
+     * of a follower that may have lost its vote do not count.
+     */
     private static final class Acknowledged {
         private long index;
         private long counted;
@@ -92,21 +96,21 @@ final class AbstractMember {
         }
     }
 
-    /** What a server acknowledged in a term so that it counts; 0 if nothing. */
+    /** Returns the highest index that a follower acknowledged in a term while it counted toward a quorum; 0 if none. */
     long countedIndex(long term, long of) {
         return acknowledged(term, of).counted;
     }
 
-    /** What a server acknowledged in a term; 0 if nothing. */
+    /** Returns the highest index that a follower acknowledged in a term; 0 if none. */
     long matchIndex(long term, long of) {
         return acknowledged(term, of).index;
     }
 
-    /** Tells if a leader sent this entry whom a step from this server's term to {@code newTerm} may have heeded. */
+    /** Returns whether the leader of any term from the current one to {@code newTerm} sent the entry to this server. */
     boolean wasSent(long index, long entryTerm, long newTerm) {
         FromLeader last = lastFromLeader;
         if (last != null && lastTerm >= currentTerm && lastTerm <= newTerm && last.termAt(index) == entryTerm) {
-            return true; // As nearly always.
+            return true; // Fast path: the most recent leader sent the entry.
         }
         for (FromLeader sent : heeded(newTerm)) {
             if (sent.termAt(index) == entryTerm) {
@@ -116,14 +120,20 @@ final class AbstractMember {
         return false;
     }
 
-    /** Tells if snapshots, or leaders whom a step from this server's term to {@code newTerm} may have heeded, allow it. */
+    /**
+     * Returns whether a snapshot, or the leader of any term from the current one to {@code newTerm}, allows this server
+     * to commit {@code index}.
+     */
     boolean mayCommit(long index, long newTerm) {
         FromLeader last = lastFromLeader;
         boolean asLast = last != null && lastTerm >= currentTerm && lastTerm <= newTerm && index <= last.commitIndex;
-        return asLast || index <= mayCommit(newTerm); // The latter is hardly ever asked for.
+        return asLast || index <= mayCommit(newTerm); // The slow scan of all leaders is rarely needed.
     }
 
-    /** How far snapshots, and leaders whom a step from this server's term to {@code newTerm} may have heeded, allow to commit. */
+    /**
+     * Returns the highest commit index that a snapshot, or the leader of any term from the current one to
+     * {@code newTerm}, allows for this server.
+     */
     long mayCommit(long newTerm) {
         long allowed = latestSnapshot;
         for (FromLeader sent : heeded(newTerm)) {
@@ -133,25 +143,25 @@ final class AbstractMember {
     }
 
     /**
-     * A leader's message takes effect when it arrives, and only if its term is not below the server's. That decides which
-     * count, not their age: a server that lost its disk is back in term 0, and what is repeated then is new to it.
+     * Returns the leader messages that this server may have accepted while moving to {@code newTerm}. Only a message's
+     * term matters, not its age: a server that lost its disk is back in term 0, and accepts duplicates of old messages.
      */
     private Collection<FromLeader> heeded(long newTerm) {
         return fromLeaders.subMap(currentTerm, true, newTerm, true).values();
     }
 
-    /** All AppendEntries and heartbeats that the leader of one term sent to one server, taken together. */
+    /** A summary of all AppendEntries requests and heartbeats that the leader of one term sent to one server. */
     static final class FromLeader {
         private long first;
         private long[] terms = new long[16];
 
-        /** Everything up to here is known to agree, if {@code prev} of every message does. */
+        /** The highest index up to which the follower's log matches the leader's if it accepted all requests. */
         long matchIndex;
 
-        /** The highest index that a message allows to commit. */
+        /** The highest index that any of the leader's messages allows the follower to commit. */
         long commitIndex;
 
-        /** The term of the entry that was sent for this index; 0 if none was. */
+        /** Returns the term of the entry that the leader sent for an index; 0 if it sent none. */
         long termAt(long index) {
             return covers(index) ? terms[(int) (index - first)] : 0;
         }

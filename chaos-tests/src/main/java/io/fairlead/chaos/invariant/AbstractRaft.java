@@ -27,13 +27,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Raft as its formal specification has it, run beside every simulation: it is shown every message and, after every step,
- * every server's variables, and rejects a step that none of its actions explains. The actions are those of the paper's
- * specification: Restart, Timeout, UpdateTerm, HandleRequestVote, BecomeLeader, ClientRequest, HandleAppendEntries,
- * AdvanceCommitIndex; and InstallSnapshot. A real step may be several actions at once.
+ * Checks every simulation against the formal specification of Raft. It sees each message, and each server's variables
+ * after each step, and rejects a step that no action of the specification allows. The actions are Restart, Timeout,
+ * UpdateTerm, HandleRequestVote, BecomeLeader, ClientRequest, HandleAppendEntries and AdvanceCommitIndex, plus
+ * InstallSnapshot. One real step may combine several actions.
  *
- * <p>It knows nothing of timers, pre-votes, flow control, leases or the order in which messages arrive, and does not look
- * at whether a step does harm: an entry that is committed with a vote too few is rejected even if it is never lost.
+ * <p>The model ignores timers, pre-votes, flow control, leases and message order. It rejects an illegal step even if no
+ * harm results, such as a commit with too few acknowledgments whose entry is never lost.
  */
 final class AbstractRaft extends Invariant
         implements Invariant.SeesStarts, Invariant.SeesSteps, Invariant.SeesMessages {
@@ -52,9 +52,11 @@ final class AbstractRaft extends Invariant
         return members.of(id);
     }
 
-    // ------------------------------------------------------------------------------------------------- steps
+    // Checks of state transitions
 
-    /** Restart: term, vote and log are those on disk, and nobody leads. */
+    /**
+     * Checks the specification's Restart action: the term and vote are those on disk, and the server is not a leader.
+     */
     @Override
     public void onStarted(MemberView view) {
         RaftServer server = view.server();
@@ -104,7 +106,9 @@ final class AbstractRaft extends Invariant
         take(before, server);
     }
 
-    /** UpdateTerm, Timeout, and HandleRequestVote. */
+    /**
+     * Checks a change of term or vote against the specification's UpdateTerm, Timeout and HandleRequestVote actions.
+     */
     private void checkTermAndVote(MemberView view, AbstractMember before, RaftServer server) {
         long term = server.term();
         long vote = server.votedFor();
@@ -125,7 +129,7 @@ final class AbstractRaft extends Invariant
                 view,
                 () -> "HandleRequestVote: one vote a term, and it was " + before.votedFor + "'s");
         if (vote == view.id() || Objects.equals(leaders.get(term), vote)) {
-            return; // Repair mode ends: the vote of this term is spent, or goes to whoever has won it already.
+            return; // A member that leaves repair mode uses up its vote, on itself or on the term's elected leader.
         }
         EntryId candidateLast = before.voteRequests(term).get(vote);
         EntryId last = server.entryId(server.lastIndex());
@@ -135,13 +139,16 @@ final class AbstractRaft extends Invariant
                 () -> "HandleRequestVote: " + vote + " asked with " + candidateLast + ", the voter has " + last);
     }
 
-    /** In words of its own: the library's may be wrong (§5.4.1). */
+    /** Compares two logs as in §5.4.1 of the Raft paper. Does not use the library's comparison, which is under test. */
     private static boolean isUpToDate(EntryId candidate, EntryId voter) {
         return candidate.term() > voter.term()
                 || (candidate.term() == voter.term() && candidate.index() >= voter.index());
     }
 
-    /** BecomeLeader: votes of a quorum have been sent, or, its own, are on disk. */
+    /**
+     * Checks the specification's BecomeLeader action: a quorum has granted its votes. The candidate's own vote counts
+     * only if it is on disk.
+     */
     private void checkBecomeLeader(MemberView view, AbstractMember before, RaftServer server) {
         long term = server.term();
         claim(view.id(), term, view);
@@ -160,7 +167,10 @@ final class AbstractRaft extends Invariant
         return isQuorum(server.configuration(), granted) || isQuorum(before.configuration, granted);
     }
 
-    /** BecomeLeader, ClientRequest and UpdateTerm in one step, such as that of a process that stood still for long. */
+    /**
+     * Returns whether the server can have won {@code term} and stepped down again within one step, as after a long
+     * process pause. If so, records it as that term's leader.
+     */
     private boolean ledMeanwhile(MemberView view, AbstractMember before, RaftServer server, long term) {
         boolean led = term >= before.currentTerm && term < server.term() && hasVotes(view, before, server, term);
         if (led) {
@@ -171,7 +181,7 @@ final class AbstractRaft extends Invariant
 
     private void claim(long leader, long term, MemberView view) {
         if (leader == lastLeader && term == lastTerm) {
-            return; // As nearly always.
+            return; // Fast path: the leader and term are unchanged.
         }
         lastLeader = leader;
         lastTerm = term;
@@ -179,7 +189,10 @@ final class AbstractRaft extends Invariant
         require(other == null || other == leader, view, () -> "BecomeLeader: term " + term + " belongs to " + other);
     }
 
-    /** ClientRequest on a leader, HandleAppendEntries elsewhere, InstallSnapshot. */
+    /**
+     * Checks log changes against the specification: ClientRequest on a leader, and HandleAppendEntries or
+     * InstallSnapshot on a follower.
+     */
     private void checkLog(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
         long kept = logs.keptIndex(view.id());
         long last = server.lastIndex();
@@ -200,7 +213,10 @@ final class AbstractRaft extends Invariant
         }
     }
 
-    /** AdvanceCommitIndex on a leader; what leaders allow elsewhere. */
+    /**
+     * Checks an increase of the commit index. A leader needs a quorum of acknowledgments, and a follower needs a
+     * leader's message.
+     */
     private void checkCommit(MemberView view, AbstractMember before, RaftServer server, boolean leads) {
         long commit = server.commitIndex();
         if ((leads && mayAdvance(view, before, server, server.term()))
@@ -222,8 +238,9 @@ final class AbstractRaft extends Invariant
     }
 
     /**
-     * While the configuration is joint, only what it says counts: that it is left is a consequence of its commit. In the
-     * step that commits it the leader leaves it, and commits by the new one what that has acknowledged already.
+     * Returns whether a quorum has acknowledged the leader's new commit index. A joint configuration needs both
+     * majorities until it is committed. In the step that commits it, the leader may commit further entries with the new
+     * voters alone.
      */
     private static boolean mayAdvance(MemberView view, AbstractMember before, RaftServer server, long term) {
         EntryId id = server.entryId(server.commitIndex());
@@ -273,7 +290,7 @@ final class AbstractRaft extends Invariant
         return voters.isEmpty() || count > voters.size() / 2;
     }
 
-    // ---------------------------------------------------------------------------------------------- messages
+    // Checks of messages
 
     @Override
     public void onSend(MemberView from, RaftMessage message) {
@@ -344,7 +361,10 @@ final class AbstractRaft extends Invariant
         allow(sent, Math.min(request.leaderCommit(), lastNew));
     }
 
-    /** A success says no more than what the leader sent, what is committed, or what a snapshot has. */
+    /**
+     * Checks that a successful AppendEntries response acknowledges only entries that the leader sent, that are
+     * committed, or that a snapshot contains.
+     */
     private void appendEntriesReply(MemberView from, AppendEntriesReply reply, AbstractMember leader) {
         heard(leader, reply.term());
         if (!reply.success()) {
@@ -362,7 +382,7 @@ final class AbstractRaft extends Invariant
                 reply.term(), reply.from(), reply.index(), reply.standing().counts());
     }
 
-    /** The words are put together only for a step that is not allowed: nearly none is. */
+    /** Throws a violation unless the condition holds. The message is built lazily, because violations are rare. */
     private void require(boolean holds, MemberView view, Supplier<String> action) {
         if (!holds) {
             throw notAllowed(view, action.get());

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What all logs of all members have ever contained, as hashes over prefixes, and what is committed. Shared by the
- * invariants; every step costs what changed in it.
+ * Records every log prefix that any member has had, as a hash, and the committed entries. The invariants share this
+ * record. The cost of an update is proportional to the change.
  */
 public final class ClusterLog {
-    /** Terms and prefix hashes of one member's present log. */
+    /** A copy of one member's current log, reduced to terms and prefix hashes. */
     static final class Mirror {
         int life = -1;
         long base;
@@ -47,7 +47,7 @@ public final class ClusterLog {
     private long[] committedTerms;
     private long committed;
 
-    /** A cluster whose members' logs are empty, or go back to one that begins behind this entry. */
+    /** Creates the record for a cluster whose log starts after {@code beforeFirst}. */
     public ClusterLog(EntryId beforeFirst) {
         prefixHashes.putIfAbsent(beforeFirst.term(), beforeFirst.index(), 0);
         committed = beforeFirst.index();
@@ -56,17 +56,17 @@ public final class ClusterLog {
         committedTerms[(int) committed] = beforeFirst.term();
     }
 
-    /** The last entry that is committed, as far as any member knows. */
+    /** Returns the highest commit index that any member has reached. */
     public long committed() {
         return committed;
     }
 
-    /** The committed entry at an index up to {@link #committed()}. */
+    /** Returns the ID of the committed entry at an index, which must not exceed {@link #committed()}. */
     public EntryId committedAt(long index) {
         return new EntryId(committedTerms[(int) index], index);
     }
 
-    /** The last index that leaders of terms before this one are known to have committed. */
+    /** Returns the highest index known to have been committed in a term before {@code term}. */
     long committedBefore(long term) {
         Map.Entry<Long, Long> lower = committedByTerm.lowerEntry(term);
         return lower == null ? 0 : lower.getValue();
@@ -76,7 +76,7 @@ public final class ClusterLog {
         return mirrors.of(member);
     }
 
-    /** Up to where a member's log is as it was before its last step. */
+    /** Returns the index up to which a member's last step left its log unchanged. */
     long keptIndex(long member) {
         return mirror(member).kept;
     }
@@ -86,7 +86,7 @@ public final class ClusterLog {
         return z ^ (z >>> 29);
     }
 
-    /** Brings the picture of a member's log up to date; throws if Log Matching is hurt (§5.3). */
+    /** Updates the copy of a member's log. Throws if the Log Matching property is violated (§5.3). */
     void update(MemberView member, RaftServer server) {
         Mirror mirror = mirror(member.id());
         mirror.shrunk = false;
@@ -117,7 +117,10 @@ public final class ClusterLog {
         }
     }
 
-    /** A snapshot may end at an index at which this log had another entry: then the log begins anew behind it. */
+    /**
+     * Returns whether a snapshot has replaced the log, because the snapshot's last entry conflicts with the log's entry
+     * at that index.
+     */
     private static boolean replaced(Mirror mirror, RaftServer server, long first) {
         return mirror.covers(first) && server.termAt(first) != mirror.termAt(first);
     }
@@ -136,7 +139,7 @@ public final class ClusterLog {
         mirror.count = 1;
     }
 
-    /** What was there before is looked at again, one entry a step, over and over. */
+    /** Checks that an existing entry still has its term. Each call checks one entry, cycling through the log. */
     private static void checkNext(Mirror mirror, RaftServer server, MemberView member) {
         long index = mirror.checked + 1;
         if (!mirror.covers(index) || index < mirror.first) {
@@ -171,7 +174,7 @@ public final class ClusterLog {
         }
     }
 
-    /** Takes over a member's commit index; throws if two members committed different entries (§5.4.3). */
+    /** Records a member's commit index. Throws if two members have committed different entries (§5.4.3). */
     void commit(MemberView member, RaftServer server) {
         long commit = server.commitIndex();
         Mirror mirror = mirror(member.id());
@@ -207,7 +210,7 @@ public final class ClusterLog {
         committedByTerm.merge(server.term(), commit, Math::max);
     }
 
-    /** Tells if a member's log contains everything committed up to {@code index}. */
+    /** Returns whether a member's log contains all committed entries up to {@code index}. */
     boolean agreesUpTo(MemberView member, long index) {
         Mirror mirror = mirror(member.id());
         return index == 0

@@ -12,13 +12,13 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When an entry is first known to be committed, a majority of each half of the configuration has it on disk. In one step
- * a leader may commit and then append another configuration, which does not count for what was committed before it; so
- * the configuration at the step's end and the one at its beginning will do.
+ * Checks that a newly committed entry is on the disks of a quorum, which in a joint configuration means both
+ * majorities. A leader may commit and then change the configuration in one step, so the configuration before or after
+ * the step is accepted.
  *
- * <p>What a member acknowledged before it lost its disk counts until it is whole again: until then it neither votes nor
- * campaigns, in however many lives, so that nobody is elected with its help who lacks the entry (ADR 0008). After that it
- * has the entry again.
+ * <p>A member that acknowledged the entry and then lost its disk still counts until it is repaired. Until then it
+ * neither votes nor campaigns, even across restarts, so it cannot help elect a leader that lacks the entry (ADR 0008).
+ * After the repair it has the entry again.
  */
 final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps, Invariant.SeesMessages {
     private final ClusterLog logs;
@@ -52,7 +52,10 @@ final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps,
         }
     }
 
-    /** A leader may die before its step ends. A follower that it has told need not know the configuration that it counted by. */
+    /**
+     * Checks a new commit index as soon as the leader sends a message. The leader may crash before its step ends, and a
+     * follower that learns of the commit may not know which configuration the leader used.
+     */
     @Override
     public void onSend(MemberView from, RaftMessage message) {
         RaftServer server = from.server();

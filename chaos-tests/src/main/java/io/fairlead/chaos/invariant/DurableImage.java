@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a member certainly has on its disk: hard state and the terms of its log. */
+/** The state that is certainly on a member's disk: the hard state and the terms of the log entries. */
 public final class DurableImage {
-    /** What is answered for an entry that is not in the log. */
+    /** The term that is returned for an index that is not in the log. */
     public static final long ABSENT = -1;
 
     private HardState hardState = HardState.INITIAL;
@@ -20,7 +20,7 @@ public final class DurableImage {
     private EntryId snapshot = EntryId.ZERO;
     private @Nullable DurableImage former;
 
-    /** Takes over what a write has made durable. */
+    /** Applies a log write that has been synced. */
     public void write(LogStore.Write write) {
         EntryId reset = write.reset();
         if (reset != null) {
@@ -52,7 +52,7 @@ public final class DurableImage {
         terms[count++] = term;
     }
 
-    /** Takes over what a member found on its disk. */
+    /** Replaces this image with the log that a member recovered at startup. */
     public void recovered(LogStore.Recovered found) {
         hardState = found.hardState();
         restart(found.beforeFirst(), found.last(), found.terms());
@@ -71,7 +71,7 @@ public final class DurableImage {
         }
     }
 
-    /** The log was compacted: entries before {@code firstIndex} are gone, and meant to be. */
+    /** Records that compaction has removed the entries before {@code firstIndex}. */
     public void compact(long firstIndex) {
         long index = Math.min(firstIndex - 1, lastIndex());
         if (index <= beforeFirst.index()) {
@@ -84,34 +84,34 @@ public final class DurableImage {
         beforeFirst = new EntryId(term, index);
     }
 
-    /** A snapshot was made durable: it stands for everything up to its last entry. */
+    /** Records a durable snapshot, which covers all entries up to {@code lastIncluded}. */
     public void snapshot(EntryId lastIncluded) {
         if (lastIncluded.index() > snapshot.index()) {
             snapshot = lastIncluded;
         }
     }
 
-    /** The last entry of the newest snapshot. */
+    /** Returns the last entry that the newest snapshot includes. */
     public EntryId snapshot() {
         return snapshot;
     }
 
-    /** Term and vote that are on disk. */
+    /** Returns the term and vote that are on disk. */
     public HardState hardState() {
         return hardState;
     }
 
-    /** The entry before the first one. */
+    /** Returns the ID of the entry that precedes the first log entry. */
     public EntryId beforeFirst() {
         return beforeFirst;
     }
 
-    /** The last entry. */
+    /** Returns the index of the last log entry. */
     public long lastIndex() {
         return beforeFirst.index() + count;
     }
 
-    /** The term of an entry, {@link #ABSENT} if it is not there; compacted entries are not. */
+    /** Returns the term of the entry at an index, or {@link #ABSENT} if the entry is missing or compacted. */
     public long termAt(long index) {
         if (index == beforeFirst.index()) {
             return beforeFirst.term();
@@ -121,29 +121,32 @@ public final class DurableImage {
                 : terms[(int) (index - beforeFirst.index() - 1)];
     }
 
-    /** Tells if an entry is there, or was and is compacted, or is in a snapshot. */
+    /** Returns whether an entry is in the log, has been compacted, or is covered by a snapshot. */
     public boolean holds(EntryId id) {
         return id.index() <= snapshot.index() || id.index() < beforeFirst.index() || termAt(id.index()) == id.term();
     }
 
-    /** Tells if an entry was there before the disk lost something: this member may have acknowledged it. */
+    /** Returns whether an entry was on disk before a data loss, so that the member may have acknowledged it. */
     public boolean heldOnce(EntryId id) {
         return former != null && (former.holds(id) || former.heldOnce(id));
     }
 
-    /** The disk loses some of this, or all: what it held, others may still count on, {@link #heldOnce}. */
+    /**
+     * Returns an empty image for use after a data loss. It remembers this image for {@link #heldOnce}, because leaders
+     * may still count earlier acknowledgments.
+     */
     public DurableImage lost() {
         DurableImage left = new DurableImage();
         left.former = this;
         return left;
     }
 
-    /** This is what was found of a disk, in a life after the one that left it so. */
+    /** Carries the record of earlier data losses over from the image of the previous process run. */
     public void foundBehind(DurableImage before) {
         former = before.former;
     }
 
-    /** Another image of the same content. */
+    /** Returns an independent copy of this image. */
     public DurableImage copy() {
         DurableImage copy = new DurableImage();
         copy.hardState = hardState;
@@ -155,7 +158,7 @@ public final class DurableImage {
         return copy;
     }
 
-    /** Tells if both say the same, but for how much of the beginning is compacted and the hint of the commit index. */
+    /** Returns whether two images have the same term, vote and log, ignoring compaction and the stored commit index. */
     public boolean isSameAs(DurableImage other) {
         boolean sameHardState =
                 hardState.term() == other.hardState.term() && hardState.votedFor() == other.hardState.votedFor();

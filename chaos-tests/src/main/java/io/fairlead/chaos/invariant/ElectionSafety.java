@@ -4,7 +4,10 @@ import io.fairlead.raft.core.RaftServer;
 import java.util.HashMap;
 import java.util.Map;
 
-/** At most one leader is elected in a term, ever (§5.2); and a life that ended does not go on leading in another. */
+/**
+ * Checks that at most one leader is elected per term (§5.2), and that a leader does not continue its term after a
+ * restart.
+ */
 final class ElectionSafety extends Invariant implements Invariant.SeesSteps {
     private record Leader(long member, int life) {}
 
@@ -24,7 +27,7 @@ final class ElectionSafety extends Invariant implements Invariant.SeesSteps {
             return;
         }
         if (server.term() == lastTerm && member.id() == last.member && member.life() == last.life) {
-            return; // As nearly always.
+            return; // Fast path: the leader and term are unchanged.
         }
         Leader leader = new Leader(member.id(), member.life());
         Leader other = leaders.putIfAbsent(server.term(), leader);

@@ -4,7 +4,7 @@ import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.RaftMessage;
 
-/** Index and term name one entry: its bytes are the same everywhere and intact (§5.3). */
+/** Checks that entries with the same index and term have the same, uncorrupted bytes on all members (§5.3). */
 final class EntriesAreUnique extends Invariant implements Invariant.SeesMessages {
     private final PerEntry checksums = new PerEntry();
 

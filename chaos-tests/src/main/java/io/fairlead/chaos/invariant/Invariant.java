@@ -5,60 +5,60 @@ import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.spi.Command;
 
 /**
- * Something that must always hold; looks at what happens and throws {@link SafetyViolation} if it does not. What it looks
- * at is what it implements.
+ * A property that must always hold. A subclass implements the observer interfaces for the events that it needs, and
+ * throws {@link SafetyViolation} if the property is violated.
  */
 public abstract class Invariant {
     private final String id;
     private final String name;
 
-    /** Looks at members that begin a life. */
+    /** Observes the starts and restarts of members. */
     public interface SeesStarts {
-        /** A member begins a life; its core has recovered. */
+        /** Called when a member has started and recovered its state. */
         void onStarted(MemberView member);
     }
 
-    /** Looks at members after what they did. */
+    /** Observes a member's state after its steps. */
     public interface SeesSteps {
-        /** A member did something; its core is alive. */
+        /** Called after a running member has taken a step. */
         void afterStep(MemberView member);
     }
 
-    /** Looks at messages. */
+    /** Observes the messages that members send. */
     public interface SeesMessages {
-        /** A member hands a message to the network. */
+        /** Called when a member passes a message to the network. */
         void onSend(MemberView from, RaftMessage message);
     }
 
-    /** Looks at what state machines are given. */
+    /** Observes the commands that state machines apply. */
     public interface SeesCommands {
-        /** A member's state machine is given a command. */
+        /** Called before a member's state machine applies a command. */
         void onApplied(MemberView member, Command command);
     }
 
-    /** Looks at snapshots. */
+    /** Observes new snapshots. */
     public interface SeesSnapshots {
-        /** A member has, or takes over, a snapshot. */
+        /** Called when a member has taken or received a snapshot. */
         void onSnapshot(MemberView member, SnapshotMeta snapshot);
     }
 
-    /** Named for reports. */
+    /** Creates an invariant with the ID and name that failure reports show. */
     protected Invariant(String id, String name) {
         this.id = id;
         this.name = name;
     }
 
-    /** Short and stable, such as {@code I1}. */
+    /** Returns the invariant's short, stable ID, such as {@code I1}. */
     public final String id() {
         return id;
     }
 
-    /** The property in words. */
+    /** Returns the invariant's readable name. */
     public final String name() {
         return name;
     }
 
-    /** What to throw when this does not hold. */
+    /** Creates the error that reports a violation of this invariant. */
     protected final SafetyViolation violation(String what) {
         return new SafetyViolation(id, name, what);
     }

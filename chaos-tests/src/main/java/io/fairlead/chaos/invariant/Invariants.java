@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All invariants of one simulated cluster. The simulation tells what happens; each call checks and throws {@link
- * SafetyViolation}. Ours are called by their names, which is faster than through a list; others may be added.
+ * Passes the events of one simulated cluster to all invariants, which may throw {@link SafetyViolation}. The built-in
+ * invariants are called directly, which is faster than iterating over a list. More can be added.
  *
  * <p><b>Threads:</b> one.
  */
@@ -42,16 +42,16 @@ public final class Invariants {
     private static final int STEP_CHECKS = 10;
     private static final int MESSAGE_CHECKS = 4;
 
-    /** Those of a cluster whose members are, at any time, the values of {@code members}. */
+    /** Creates the invariants of a new cluster. {@code members} is a live view of its members. */
     public Invariants(Map<Long, ? extends MemberView> members) {
         this(members, EntryId.ZERO, 0);
     }
 
     /**
-     * Those of a cluster that goes on after a disaster.
+     * Creates the invariants of a cluster that disaster recovery has created.
      *
-     * @param beforeFirst the entry behind which the log begins that all of its logs go back to
-     * @param forcedIndex where that has the configuration that was forced
+     * @param beforeFirst the entry that precedes the survivor's first log entry
+     * @param forcedIndex the index of the configuration that the recovery forced
      */
     public Invariants(Map<Long, ? extends MemberView> members, EntryId beforeFirst, long forcedIndex) {
         this.logs = new ClusterLog(beforeFirst);
@@ -69,7 +69,7 @@ public final class Invariants {
         abstractRaft = new AbstractRaft(logs);
     }
 
-    /** Adds one more. */
+    /** Registers an additional invariant. */
     public void add(Invariant invariant) {
         if (invariant instanceof Invariant.SeesStarts sees) {
             starts.add(sees);
@@ -88,22 +88,22 @@ public final class Invariants {
         }
     }
 
-    /** Has somebody told of every snapshot, who need not judge it. */
+    /** Registers an observer of new snapshots. It does not have to be an invariant. */
     public void onEverySnapshot(Invariant.SeesSnapshots observer) {
         snapshots.add(observer);
     }
 
-    /** What is committed. */
+    /** Returns the record of all members' logs and of the committed entries. */
     public ClusterLog logs() {
         return logs;
     }
 
-    /** How many checks were made. */
+    /** Returns the number of invariant checks so far. */
     public long checks() {
         return checks;
     }
 
-    /** A member begins a life. */
+    /** Checks the invariants after a member has started. */
     public void onStarted(MemberView member) {
         leaderAppendOnly.onStarted(member);
         monotonic.onStarted(member);
@@ -112,7 +112,9 @@ public final class Invariants {
         afterStep(member);
     }
 
-    /** A member did something. Most steps leave everything as it was that invariants look at: then they hold still. */
+    /**
+     * Checks the invariants after a member's step. Most steps change nothing that the invariants read, and are skipped.
+     */
     public void afterStep(MemberView member) {
         RaftServer server = member.server();
         if (server == null || !isChanged(member, server)) {
@@ -139,7 +141,7 @@ public final class Invariants {
         return pictures.of(member.id()).take(member, server) || ++unchanged % LOOKED_AT_ANYWAY == 0;
     }
 
-    /** A member sends. */
+    /** Checks the invariants for a message that a member sends. */
     public void onSend(MemberView from, RaftMessage message) {
         checks += MESSAGE_CHECKS + messages.size();
         entriesAreUnique.onSend(from, message);
@@ -151,7 +153,7 @@ public final class Invariants {
         }
     }
 
-    /** A member's state machine is given a command. */
+    /** Checks the invariants for a command that a member applies. */
     public void onApplied(MemberView member, Command command) {
         checks += 1 + commands.size();
         stateMachineSafety.onApplied(member, command);
@@ -160,7 +162,7 @@ public final class Invariants {
         }
     }
 
-    /** A member took, or takes over, a snapshot. */
+    /** Checks the invariants for a snapshot that a member has taken or received. */
     public void onSnapshot(MemberView member, SnapshotMeta snapshot) {
         checks += 1 + snapshots.size();
         snapshotSafety.onSnapshot(member, snapshot);

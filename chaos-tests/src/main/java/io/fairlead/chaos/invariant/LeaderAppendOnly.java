@@ -7,7 +7,7 @@ final class LeaderAppendOnly extends Invariant implements Invariant.SeesStarts, 
     private final ClusterLog logs;
     private final PerMember<Led> led = new PerMember<>(Led::new);
 
-    /** Which term a member led in its last step; 0 if it led none. */
+    /** The term in which a member was leader after its last step; 0 if it was not a leader. */
     private static final class Led {
         long term;
     }

@@ -2,7 +2,7 @@ package io.fairlead.chaos.invariant;
 
 import io.fairlead.raft.core.RaftServer;
 
-/** Whoever is elected has every entry that was committed in earlier terms (§5.4). */
+/** Checks that a newly elected leader has every entry that was committed in earlier terms (§5.4). */
 final class LeaderCompleteness extends Invariant implements Invariant.SeesSteps {
     private final ClusterLog logs;
     private final PerMember<Checked> checked = new PerMember<>(Checked::new);

@@ -18,10 +18,10 @@ public final class LeaseIsPromised extends Invariant implements Invariant.SeesSt
 
     private final long electionTimeoutNanos;
 
-    /** By leader, then by follower. */
+    /** The newest acknowledged message, indexed by leader and then by follower. */
     private final PerMember<PerMember<Promise>> promises = new PerMember<>(() -> new PerMember<>(Promise::new));
 
-    /** The newest message that a follower has answered, by the leader's clock. */
+    /** The term and send time, on the leader's clock, of the newest message that a follower has acknowledged. */
     private static final class Promise {
         long term;
         long sentAtNanos = NEVER;

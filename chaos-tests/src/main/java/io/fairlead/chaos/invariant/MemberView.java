@@ -3,17 +3,17 @@ package io.fairlead.chaos.invariant;
 import io.fairlead.raft.core.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated member as the invariants see it. */
+/** The view of a simulated member that the invariants check. */
 public interface MemberView {
-    /** The member's id. */
+    /** Returns the member's ID. */
     long id();
 
-    /** Counts the member's lives, from 1; a crash and restart begins another. */
+    /** Returns the number of the member's current process run. It starts at 1 and increases with each restart. */
     int life();
 
-    /** The running core; null while the member is down. */
+    /** Returns the member's consensus core, or null while the member is down. */
     @Nullable RaftServer server();
 
-    /** What would survive if the member died now, at least. */
+    /** Returns the state that is certain to survive if the member crashes now. */
     DurableImage durable();
 }

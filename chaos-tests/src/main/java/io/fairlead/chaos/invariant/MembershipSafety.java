@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At most one configuration is uncommitted; quorums of successive ones always share a member; a leader appends one only
- * when an entry of its own term is committed; and learners do not lead (§6, dissertation §4).
+ * Checks membership changes: at most one configuration is uncommitted, the quorums of successive configurations
+ * overlap, and a leader appends a configuration only after it has committed an entry of its term (§6, dissertation §4).
  */
 final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
     private final ClusterLog logs;
@@ -26,7 +26,12 @@ final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
         @Nullable EntryId inForce;
     }
 
-    /** @param forcedIndex the configuration that was forced after a disaster, which follows from none; 0 if none was */
+    /**
+     * Creates the invariant.
+     *
+     * @param forcedIndex the index of the configuration that disaster recovery forced, which need not overlap its
+     *     predecessor; 0 if there is none
+     */
     MembershipSafety(ClusterLog logs, long forcedIndex) {
         super("I11", "membership changes are safe");
         this.logs = logs;
@@ -71,7 +76,10 @@ final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
         }
     }
 
-    /** Any majority of one set meets any majority of the other exactly if the two sizes exceed the union. */
+    /**
+     * Returns whether the quorums of two configurations always overlap. Two majorities always do if their sizes add up
+     * to more than the size of the union of both voter sets.
+     */
     private static boolean overlap(Configuration one, Configuration other) {
         for (SortedSet<Long> a : List.of(one.voters(), one.outgoingVoters())) {
             for (SortedSet<Long> b : List.of(other.voters(), other.outgoingVoters())) {

@@ -5,8 +5,9 @@ import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.Standing;
 
 /**
- * Term, and the vote of a term, never go back, crashes included; commit and applied index never go back in one life; and
- * {@code first - 1 <= applied <= commit <= last}, {@code durable <= last}.
+ * Checks that the durable term never decreases and the vote of a term never changes, even across crashes, and that the
+ * commit and applied indexes never decrease within a process run. Also checks {@code first - 1 <= applied <= commit <=
+ * last} and {@code durable <= last}.
  */
 final class Monotonic extends Invariant implements Invariant.SeesStarts, Invariant.SeesSteps {
     private static final class Seen {
@@ -27,7 +28,7 @@ final class Monotonic extends Invariant implements Invariant.SeesStarts, Invaria
         RaftServer server = member.server();
         Seen before = seen.of(member.id());
         if (server != null && server.standing() != Standing.WHOLE) {
-            before.durable = member.durable().hardState(); // It may have lost its term and vote, and knows.
+            before.durable = member.durable().hardState(); // A member in repair mode may have lost its term and vote.
         }
         checkHardState(member, before);
         before.term = server == null ? 0 : server.term();

@@ -15,8 +15,8 @@ import io.fairlead.raft.message.TimeoutNow;
 import java.util.Map;
 
 /**
- * Nothing is said that a crash at this instant could make untrue: terms, votes and acknowledged entries are on disk. Of
- * what a snapshot stands for, the log must know as well: it shows that something is missing if the snapshot is lost.
+ * Checks that terms, votes and acknowledged entries are on disk before a message reports them. The log must also record
+ * the position of an installed snapshot, so that the loss of the snapshot can be detected.
  */
 final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMessages {
     private final Map<Long, ? extends MemberView> members;
@@ -39,9 +39,8 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMess
             checkVote(message, request.term(), request.from(), durable);
         } else if (message instanceof AppendEntriesReply reply) {
             checkTerm(message, reply.term(), durable);
-            // One sync may cover what was acknowledged to an old leader and what its successor put in its place; that
-            // is
-            // as if there had been two syncs, and this reply between them.
+            // Skip responses of an older term. One sync may cover both the entries acknowledged to an old leader and
+            // the entries that replaced them, which is equivalent to two syncs with the response between them.
             if (reply.success() && reply.term() == durable.term()) {
                 checkAcknowledged(from, reply);
             }

@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A number for each entry that any log ever had. Hardly an index ever has entries of several terms: the first one of each
- * stands in an array, the others in a map.
+ * A map from a log entry's term and index to a long. Few indexes have entries of several terms, so the first entry of
+ * each index is kept in an array and the others in a hash map.
  */
 final class PerEntry {
-    /** What is answered for an entry that has no number; none that is put may be this one. */
+    /** The result for an entry that has no value. It must not be stored as a value. */
     static final long NONE = Long.MIN_VALUE;
 
     private long[] terms = new long[1024];
@@ -30,7 +30,7 @@ final class PerEntry {
         return terms[(int) index] == term ? numbers[(int) index] : others.getOrDefault(new EntryId(term, index), NONE);
     }
 
-    /** Gives an entry its number, unless it has one; answers the one that it had, or {@link #NONE}. */
+    /** Stores a value for an entry unless it has one. Returns the existing value, or {@link #NONE}. */
     long putIfAbsent(long term, long index, long number) {
         long known = get(term, index);
         if (known == NONE) {

@@ -4,12 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What there is of each member; ids are small. */
+/** A map from member ID to a lazily created value. It is backed by a list, because IDs are small. */
 final class PerMember<T> {
     private final Supplier<T> fresh;
     private final List<T> byId = new ArrayList<>();
 
-    /** @param fresh what there is of a member that nobody asked for before */
+    /**
+     * Creates an empty map.
+     *
+     * @param fresh creates a member's initial value
+     */
     PerMember(Supplier<T> fresh) {
         this.fresh = fresh;
     }

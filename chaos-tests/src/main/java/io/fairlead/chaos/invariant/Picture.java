@@ -4,7 +4,7 @@ import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 
-/** What invariants look at of one member, as it was the last time, to see cheaply that nothing of it has changed. */
+/** Caches the fields of one member that the invariants read, so that steps that change none of them can be skipped. */
 final class Picture {
     private int life;
     private String role = "";
@@ -19,7 +19,7 @@ final class Picture {
     private EntryId configuration = EntryId.ZERO;
     private HardState durable = HardState.INITIAL;
 
-    /** Takes a new picture; tells if it differs from the one before. */
+    /** Copies the member's current state, and returns whether it has changed since the last call. */
     boolean take(MemberView member, RaftServer server) {
         boolean same = life == member.life()
                 && term == server.term()

@@ -5,7 +5,10 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Standing;
 import java.util.Map;
 
-/** A leader falls silent only when every member has everything on disk: nobody would ask for what is missing. */
+/**
+ * Checks that a leader quiesces only when every member has all entries on disk. A quiescent group would never replicate
+ * the missing entries.
+ */
 final class QuietIsComplete extends Invariant implements Invariant.SeesSteps {
     private final Map<Long, ? extends MemberView> members;
     private final PerMember<Leader> leaders = new PerMember<>(Leader::new);
@@ -35,7 +38,7 @@ final class QuietIsComplete extends Invariant implements Invariant.SeesSteps {
         for (MemberView each : members.values()) {
             RaftServer server = each.server();
             boolean counts = server != null
-                    && server.standing() == Standing.WHOLE // Else it may have lost its log since it answered.
+                    && server.standing() == Standing.WHOLE // A member in repair may have lost entries.
                     && leader.configuration().contains(each.id());
             if (counts && !each.durable().holds(last)) {
                 throw violation("member " + leader.leader() + " leads and falls silent, but " + each.id()

@@ -17,7 +17,7 @@ import java.util.Set;
  * sent (dissertation §6.4). This finds an early answer even if no other leader exists.
  */
 public final class ReadsAreConfirmed extends Invariant implements Invariant.SeesMessages {
-    /** When each member sent its requests, by their IDs. Time is counted in messages. */
+    /** The time at which each member sent each ReadIndex request, by request ID. Time is a count of sent messages. */
     private final PerMember<Map<Long, Long>> requests = new PerMember<>(HashMap::new);
 
     /** When each leader last got a response from each follower. */
@@ -48,7 +48,7 @@ public final class ReadsAreConfirmed extends Invariant implements Invariant.Sees
         if (server == null || !server.leads() || requestedAt == null) {
             return;
         }
-        // The configuration may have changed in the step that has sent the answer.
+        // The configuration may have changed in the step that sent the response.
         Configuration previous =
                 server.configurationAt(server.configurationId().index() - 1).configuration();
         if (!allows(server.configuration(), leader.id(), requestedAt) && !allows(previous, leader.id(), requestedAt)) {

@@ -1,24 +1,24 @@
 package io.fairlead.chaos.invariant;
 
-/** An invariant does not hold: the code under test is wrong, or the invariant is. */
+/** Thrown when an invariant is violated. The bug is either in the code under test or in the invariant. */
 public final class SafetyViolation extends AssertionError {
     private static final long serialVersionUID = 1L;
 
     private final String id;
 
     /**
-     * Made by the invariant that is hurt.
+     * Creates a violation.
      *
-     * @param id short and stable, such as {@code I1}
-     * @param name the property, such as {@code election safety}
-     * @param what what was seen
+     * @param id the invariant's short, stable ID, such as {@code I1}
+     * @param name the invariant's name, such as {@code election safety}
+     * @param what a description of the observed state
      */
     public SafetyViolation(String id, String name, String what) {
         super(id + " " + name + ": " + what);
         this.id = id;
     }
 
-    /** The invariant's id. */
+    /** Returns the ID of the violated invariant. */
     public String id() {
         return id;
     }

@@ -3,7 +3,10 @@ package io.fairlead.chaos.invariant;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.SnapshotMeta;
 
-/** A snapshot stands for committed entries only (§7), and every log begins at or before the newest snapshot. */
+/**
+ * Checks that a snapshot covers only committed entries (§7), and that its configuration is not newer than its last
+ * entry.
+ */
 final class SnapshotSafety extends Invariant implements Invariant.SeesSnapshots {
     private final ClusterLog logs;
 

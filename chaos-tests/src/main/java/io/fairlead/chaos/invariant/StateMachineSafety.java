@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * If a member applied a command at an index, no other member ever applies another there (§5.4.3), restarts and snapshots
- * included; commands are applied in order, and only when they are committed.
+ * Checks that no two members apply different commands at the same index (§5.4.3), even across restarts and snapshots,
+ * and that commands are applied in order and only after they are committed.
  */
 final class StateMachineSafety extends Invariant implements Invariant.SeesCommands {
     private static final class Last {
@@ -16,7 +16,7 @@ final class StateMachineSafety extends Invariant implements Invariant.SeesComman
     }
 
     private final ClusterLog logs;
-    /** By index: what was applied there first. */
+    /** The first command that any member applied at each log index. */
     private final List<@Nullable Command> applied = new ArrayList<>();
 
     private final PerMember<Last> lasts = new PerMember<>(Last::new);

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that propose the user's commands, each with one call open at a time. */
+/** Simulated clients that propose the test's commands. Each has one request in flight at a time. */
 final class Clients<M extends StateMachine<R>, R> implements Workload<R> {
     private static final long LABEL = 10;
 
@@ -103,7 +103,7 @@ final class Clients<M extends StateMachine<R>, R> implements Workload<R> {
         return Objects.equals(simulated.stateOf(real(one)), simulated.stateOf(real(other)));
     }
 
-    @SuppressWarnings("unchecked") // All machines of this cluster were made by this kit.
+    @SuppressWarnings("unchecked") // The test kit has created all state machines of this cluster.
     private M real(StateMachine<R> judged) {
         return ((JudgedMachine<M, R>) judged).real();
     }
@@ -128,7 +128,7 @@ final class Clients<M extends StateMachine<R>, R> implements Workload<R> {
         return acknowledged + " acknowledged, " + failed + " rejected or unknown";
     }
 
-    /** One call of one life of a member; a read has no command. */
+    /** A request to one process run of a member. The command is null for a read. */
     private final class Call {
         private final SimMember<R> member;
         private final int life;
@@ -148,10 +148,10 @@ final class Clients<M extends StateMachine<R>, R> implements Workload<R> {
             answer.whenComplete(whenDone);
         }
 
-        @SuppressWarnings("unchecked") // A proposal is answered by the state machine.
+        @SuppressWarnings("unchecked") // A proposal's result has the state machine's result type.
         private void answered(@Nullable Object answer, @Nullable Throwable failure) {
             if (member.life() != life || !member.isUp()) {
-                return; // Nobody hears what a dead process says.
+                return; // Ignore a response from a process that has crashed.
             }
             ByteBuffer asked = command;
             if (failure == null && answer != null && asked != null && !simulated.allows(asked, (R) answer)) {

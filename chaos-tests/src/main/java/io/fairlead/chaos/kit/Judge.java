@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the user's state machines of one cluster, and stops the run when one is not as it should be. */
+/** Checks the state machines under test against the test's rules, and stops the run at the first violation. */
 final class Judge<M extends StateMachine<R>, R> {
     private final Simulated<M, R> simulated;
     private final Map<Long, Object> states = new HashMap<>();
@@ -25,12 +25,15 @@ final class Judge<M extends StateMachine<R>, R> {
         cluster = watched;
     }
 
-    /** A member applies these. */
+    /** Records commands that a member applies, so that a divergence can be diagnosed later. */
     void applied(List<Command> commands) {
         commands.forEach(parting::applied);
     }
 
-    /** A member's state machine is what {@code index} and all before it made of it. */
+    /**
+     * Checks a state machine that has applied the log up to {@code index}, and compares it with the other members at
+     * that index.
+     */
     void look(long member, M machine, long index) {
         check("K1", member, machine, simulated.rules());
         Object state = simulated.stateOf(machine);

@@ -10,7 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 
-/** The user's state machine, which is looked at whenever it has changed. */
+/** Wraps the state machine under test, and checks it after every change. */
 final class JudgedMachine<M extends StateMachine<R>, R> extends ForwardingMachine<M, R> {
     private final long member;
     private final Judge<M, R> judge;
@@ -28,14 +28,18 @@ final class JudgedMachine<M extends StateMachine<R>, R> extends ForwardingMachin
         judge.look(member, real(), commands.get(commands.size() - 1).index());
     }
 
-    /** A member only tries a failed snapshot again, so without this check a run could pass with no snapshot at all. */
+    /**
+     * Fails the run if a snapshot cannot be written. A member would just retry, so the run could otherwise pass without
+     * any snapshot.
+     */
     @Override
     public Snapshot snapshot() {
         Snapshot snapshot = super.snapshot();
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
-                ByteArrayOutputStream bytes = new ByteArrayOutputStream(); // Unlike the simulated disk, it cannot fail.
+                // Unlike the simulated disk, a memory buffer cannot fail.
+                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
                 try {
                     snapshot.writeTo(bytes);
                 } catch (IOException e) {

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Finds out where state machines part that were given the same: applies it all once more, to two new ones. */
+/** Finds the command at which state machines diverge, by replaying all commands on two new instances. */
 final class Parting<M extends StateMachine<R>, R> {
     private static final int SHOWN_BYTES = 32;
 
@@ -19,12 +19,12 @@ final class Parting<M extends StateMachine<R>, R> {
         this.simulated = simulated;
     }
 
-    /** Some member has applied this. */
+    /** Records a command that a member has applied. */
     void applied(Command command) {
         applied.putIfAbsent(command.index(), command);
     }
 
-    /** Says at which command they part, if they do, and what usually causes that. */
+    /** Describes the command at which the state machines diverge, if there is one, and the likely causes. */
     String explain() {
         if (!simulated.machinesBeginEmpty()) {
             return "; compare the effect of each command on these members";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
-/** Lets a {@link RaftSimulation} say what there is to run, and runs it seed by seed. */
+/** The JUnit extension that calls a {@link RaftSimulation} method to get its definition, and then runs each seed. */
 final class RaftSimulationExtension implements ParameterResolver, InvocationInterceptor {
     private static final long MAX_SHRINK_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final Path REPORTS = Path.of("target", "chaos-reports");

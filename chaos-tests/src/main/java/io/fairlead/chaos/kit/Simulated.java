@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result type of the state machine
  */
 public final class Simulated<M extends StateMachine<R>, R> {
-    /** Something that must hold of every member's state machine whenever it has applied something. */
+    /** A named condition that every member's state machine must satisfy. */
     record Rule<M>(String name, Predicate<M> holds) {}
 
     private final List<Function<Randomness, ByteBuffer>> commands = new ArrayList<>();
@@ -146,7 +146,7 @@ public final class Simulated<M extends StateMachine<R>, R> {
         return this;
     }
 
-    /** Refuses what cannot be run. */
+    /** Throws unless a state machine and at least one command generator are defined. */
     void requireComplete() {
         if (machine == null || commands.isEmpty()) {
             throw new IllegalStateException("incomplete simulation: call machine(...) and at least one command(...)");
@@ -168,7 +168,7 @@ public final class Simulated<M extends StateMachine<R>, R> {
                 cluster -> new Clients<>(cluster, load, this, judge));
     }
 
-    /** Whether a new one can be made at any time, for no member. */
+    /** Returns whether new state machines start empty, so that extra instances can be created for diagnosis. */
     boolean machinesBeginEmpty() {
         return beginEmpty;
     }

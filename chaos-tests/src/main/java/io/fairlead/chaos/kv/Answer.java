@@ -8,10 +8,10 @@ import io.fairlead.kv.proto.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request is answered: a whole response, or a refusal.
+ * The result of a store request: a response or an error.
  *
- * @param error why it is refused, or null
- * @param response the response with its header, or null
+ * @param error the reason for the rejection, or null
+ * @param response the response including its header, or null
  */
 record Answer(@Nullable KvError error, @Nullable Message response) {
     static Answer of(Message response) {
@@ -22,7 +22,7 @@ record Answer(@Nullable KvError error, @Nullable Message response) {
         return new Answer(error, null);
     }
 
-    /** A result of the store; {@code like} is a response of the same kind. */
+    /** Converts a result of the real store, parsing it as a response of the same type as the given message. */
     static Answer of(KvResult result, Message like) {
         return result.isError()
                 ? refused(result.error())

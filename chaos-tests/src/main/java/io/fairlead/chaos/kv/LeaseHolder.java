@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps some leases alive for a while, through whichever member it comes to, then leaves them to themselves. What it is
- * answered is a promise, and the {@link StoreOracle} sees to it that it is kept.
+ * A client that renews a lease through random members for a while, and then lets it expire. The {@link StoreOracle}
+ * checks that each lease lives as long as its renewals promised.
  *
  * <p><b>Threads:</b> one.
  */
@@ -20,7 +20,7 @@ final class LeaseHolder {
     private static final long LABEL = 13;
     private static final double MEAN_PAUSE = 250e6;
 
-    /** How often it stops caring for the lease that it renewed last. */
+    /** The probability that the client switches to another lease before a renewal. */
     private static final double FORGETS = 0.05;
 
     private final SimCluster<KvResult> cluster;

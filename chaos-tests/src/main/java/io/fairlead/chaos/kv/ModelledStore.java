@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One life of a member's store: the real one, looked at whenever it has changed. Now and then it writes what is in memory
- * to files, and waits for that, since when RocksDB does so by itself differs from run to run.
+ * Wraps the real store of one process run, and compares it with the model after every change. It flushes at random
+ * points and waits for the flush, because the timing of RocksDB's own flushes is not deterministic.
  *
  * <p><b>Threads:</b> one.
  */
@@ -52,7 +52,7 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         long seen = store().currentRevision();
         super.applyAll(commands, (position, result) -> {
             Command command = commands.get(position);
-            if (command.index() > known) { // Else it is replayed, and nobody is answered.
+            if (command.index() > known) { // Commands replayed after a restart have no result to check.
                 oracle.applied(member, command, result);
             }
             results.complete(position, result);
@@ -78,7 +78,7 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         }
     }
 
-    /** What a watcher of everything is told next. */
+    /** Compares the store's watch events from revision {@code from} with the model's. */
     private void watch(long from) {
         List<Event> events = new ArrayList<>();
         KvResult result = store().changes(KeyRange.all(), from, true, events::add);
@@ -93,7 +93,7 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
                 Arrays.hashCode(store().hashKv(revision).body()));
     }
 
-    /** Compares everything that can still be read of the past. */
+    /** Compares the store's revisions, hash, retained events and past contents with the model. */
     void lookAtAll() {
         KvStore store = store();
         long newest = store.currentRevision();

@@ -29,7 +29,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Draws what clients ask for: few keys, many of them the beginning of others, so that requests meet; every value is new.
+ * Generates random store requests. There are few keys and many are prefixes of others, so requests often conflict.
+ * Every written value is unique.
  */
 final class Requests {
     private static final int COMPACTED_BEHIND = 30;
@@ -51,7 +52,7 @@ final class Requests {
         this.maxPadding = maxPadding;
     }
 
-    /** A change, drawn when the store is about at {@code revision}. */
+    /** Generates a write request for a store that is near {@code revision}. */
     Message nextWrite(long revision) {
         int kind = random.between(0, 99);
         if (kind < 50) {
@@ -76,7 +77,7 @@ final class Requests {
         return random.between(1, LEASES);
     }
 
-    /** A read. */
+    /** Generates a range request for a store that is near {@code revision}. */
     RangeRequest nextRead(long revision) {
         RangeRequest.Builder range = RangeRequest.newBuilder();
         if (random.chance(0.3)) {
@@ -94,7 +95,7 @@ final class Requests {
                 .build();
     }
 
-    /** Everything, at a revision. */
+    /** Returns a request that reads all keys at a revision. */
     static RangeRequest everything(long revision) {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("\0"))
@@ -103,17 +104,17 @@ final class Requests {
                 .build();
     }
 
-    /** The command that asks for it. */
+    /** Encodes a request as a Raft command. */
     static ByteBuffer command(long serial, Message request) {
         return KvCommand.encode(kindOf(request), new KvCommand.Origin(serial, 0, "", 0), request);
     }
 
-    /** The number of the request that a command asks for. */
+    /** Returns the serial number of the request in a command. */
     static long serialOf(ByteBuffer command) {
         return command.getLong(command.position() + REQUEST_ID_OFFSET);
     }
 
-    /** What a leader has decided about leases: no client asked for it, so it has no number. */
+    /** Parses a lease expiry or checkpoint command. The leader proposes these itself, so they have no serial number. */
     static Message decisionIn(ByteBuffer command) {
         int start = command.position();
         int request = start + USER_LENGTH_OFFSET + Short.BYTES + command.getShort(start + USER_LENGTH_OFFSET);
@@ -151,7 +152,7 @@ final class Requests {
         return request instanceof CheckpointLeasesRequest ? KvCommand.Kind.LEASE_CHECKPOINT : KvCommand.Kind.COMPACTION;
     }
 
-    /** An empty response to such a request. */
+    /** Returns an empty response of the type that matches a request. */
     static Message responseTo(Message request) {
         return switch (kindOf(request)) {
             case PUT -> PutResponse.getDefaultInstance();
@@ -188,7 +189,10 @@ final class Requests {
                 .build();
     }
 
-    /** One compare; two changes of different keys and a read between them, or a deletion and a read of the past. */
+    /**
+     * Generates a transaction with one comparison. On success it writes up to two keys with a read in between. On
+     * failure it deletes a range and may read a past revision.
+     */
     private TxnRequest txn(long revision) {
         PutRequest first = put(random.chance(0.1));
         TxnRequest.Builder txn = TxnRequest.newBuilder()
@@ -239,7 +243,7 @@ final class Requests {
         return CompactionRequest.newBuilder().setRevision(near(revision)).build();
     }
 
-    /** Mostly a little in the past, now and then the future. */
+    /** Picks a revision that is usually slightly before {@code revision}, and occasionally after it. */
     private long near(long revision) {
         return Math.max(1, revision + 2 - random.below(COMPACTED_BEHIND));
     }
@@ -248,7 +252,7 @@ final class Requests {
         return "k" + Long.toString(random.below(keys), 2);
     }
 
-    /** No end, everything with the same beginning, or everything behind. */
+    /** Picks a range end that selects one key, all keys with its prefix, or all keys from it onward. */
     private ByteString end(String from) {
         return switch (random.between(0, 3)) {
             case 0 -> bytes(from + "~");

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server runs beside its group: the watchers of the store and the clocks of leases. Both begin soon after a life
- * does, on workers of that life, and end with it.
+ * Runs watch delivery and lease expiry on each member, as a server does. Both start shortly after the member's process,
+ * run on its workers and end with it.
  *
  * <p><b>Threads:</b> one.
  */
@@ -29,7 +29,7 @@ final class Services {
         this.cluster = cluster;
     }
 
-    /** Looks after all members from now on. */
+    /** Starts the services on all running members, and repeats that periodically for members that restart. */
     void start() {
         cluster.members().values().forEach(this::startIn);
         cluster.scheduler().after(LOOK_NANOS, LABEL, this::start);
@@ -52,13 +52,13 @@ final class Services {
         }
     }
 
-    /** Tells if the member's present life has them. */
+    /** Returns whether the services are running in the member's current process. */
     boolean isRunning(SimMember<KvResult> member) {
         Running known = running.get(member.id());
         return known != null && known.life == member.life() && member.isUp();
     }
 
-    /** The keeper of the member's present life; null if it has none yet. */
+    /** Returns the lease keeper of the member's current process, or null if it has not started yet. */
     @Nullable LeaseKeeper leases(SimMember<KvResult> member) {
         Running known = running.get(member.id());
         return known == null || !isRunning(member) ? null : known.leases;

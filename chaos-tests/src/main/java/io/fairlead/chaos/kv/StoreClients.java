@@ -23,7 +23,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of the store, each with one call open at a time, and watchers that wander from member to member.
+ * Simulated store clients, each with one request in flight at a time, and watchers that move between members.
  *
  * <p><b>Threads:</b> one.
  */
@@ -34,7 +34,7 @@ final class StoreClients implements Workload<KvResult> {
     private static final double MEAN_WATCH_PAUSE = 300e6;
     private static final double LOCAL_READS = 0.3;
 
-    /** No more than 200 calls per second: RocksDB is dearer than a map. */
+    /** Limits the load to 200 requests per second, because RocksDB is slower to simulate than a map. */
     private static final double MIN_CALL_INTERVAL = 5e6;
 
     private final SimCluster<KvResult> cluster;
@@ -92,7 +92,10 @@ final class StoreClients implements Workload<KvResult> {
         holders.forEach(LeaseHolder::stop);
     }
 
-    /** Calls that wait, and when nobody calls any more, leases that must expire and watchers that must be told. */
+    /**
+     * Returns the number of pending requests. After the clients have stopped, unexpired leases and lagging watchers
+     * count too.
+     */
     @Override
     public int pending() {
         if (running) {
@@ -111,7 +114,7 @@ final class StoreClients implements Workload<KvResult> {
         return able.isEmpty() ? null : random.pick(able);
     }
 
-    /** Members with a store; it is closed before a member that stops is down. */
+    /** Returns the members whose store is open. A stopping member closes its store before its process ends. */
     private List<SimMember<KvResult>> able() {
         return cluster.members().values().stream()
                 .filter(member -> member.machine() instanceof ModelledStore store && !store.isClosed())
@@ -135,7 +138,7 @@ final class StoreClients implements Workload<KvResult> {
         }
     }
 
-    /** Reads what a member has, however old. */
+    /** Performs and checks a local read, which may be stale. */
     private void readHere(SimMember<KvResult> member, RangeRequest range, long floor) {
         KvResult result = storeOf(member).store().range(range);
         oracle.read(member.id(), range, result, floor);
@@ -189,7 +192,10 @@ final class StoreClients implements Workload<KvResult> {
         return StoreSimulation.OPTION;
     }
 
-    /** Sees every change once, whoever shows it; what was compacted before it came by is skipped. */
+    /**
+     * A watcher that polls random members and must see every change exactly once. It skips revisions that were
+     * compacted before it read them.
+     */
     private final class Watcher {
         private long next = 1;
 
@@ -216,7 +222,7 @@ final class StoreClients implements Workload<KvResult> {
         }
     }
 
-    /** One call of one life of a member. */
+    /** A request to one process run of a member. */
     private abstract class Call {
         final SimMember<KvResult> member;
         private final int life;
@@ -230,13 +236,13 @@ final class StoreClients implements Workload<KvResult> {
             pending++;
         }
 
-        /** Asks. */
+        /** Sends the request through the given Raft group. */
         abstract CompletionStage<KvResult> ask(RaftGroup<KvResult> group);
 
-        /** Looks at the answer. */
+        /** Checks the result against the model. */
         abstract void answered(KvResult result);
 
-        /** The call is known to have had no effect. */
+        /** Called if the request was rejected and certainly had no effect. */
         abstract void refusedForSure();
 
         void begin() {
@@ -248,7 +254,7 @@ final class StoreClients implements Workload<KvResult> {
 
         private void done(@Nullable KvResult result, @Nullable Throwable failure) {
             if (ended || member.life() != life || !member.isUp()) {
-                return; // Nobody hears what a dead process says.
+                return; // Ignore a response after the timeout, or from a process that has crashed.
             }
             end();
             if (result != null) {

@@ -18,7 +18,7 @@ import java.util.Map;
  * <p><b>Threads:</b> one.
  */
 public final class StoreFiles implements AutoCloseable {
-    /** Memory tables that never fill up: when they are written must not depend on the machine. */
+    /** The memtables are large enough never to fill up, so that flushes do not depend on the machine's speed. */
     private static final KvOptions OPTIONS = new KvOptions(4 << 20, 16 << 20, 1 << 20, 50, 0);
 
     private static final Path MEMORY = Path.of("/dev/shm");
@@ -27,13 +27,16 @@ public final class StoreFiles implements AutoCloseable {
     private final Tickets tickets;
     private final Map<Long, Open> open = new HashMap<>();
 
-    /** What a restart loses. */
+    /** The data that a store loses in a restart. */
     public enum Loss {
-        /** Nothing, as if RocksDB had flushed just before the crash. What follows a restored snapshot is lost nevertheless. */
+        /**
+         * No data is lost, as if RocksDB had flushed just before the crash. The exception is unflushed writes after a
+         * snapshot restore.
+         */
         NOTHING,
-        /** What was only in memory. */
+        /** The writes that were not flushed to disk are lost. */
         UNFLUSHED,
-        /** The disk was replaced. */
+        /** All data is lost, because the disk was replaced. */
         EVERYTHING
     }
 
@@ -56,7 +59,7 @@ public final class StoreFiles implements AutoCloseable {
         tickets = new Tickets(directory);
     }
 
-    /** Carries the snapshots of these stores. */
+    /** Returns the helper that replaces these stores' snapshots with deterministic references. */
     public Tickets tickets() {
         return tickets;
     }

@@ -32,8 +32,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What the store has to answer, as plainly as it can be said: the whole content at every revision there ever was, and
- * what changed in each. Knows the kinds of request that {@link Requests} draws; keys are ASCII.
+ * A simple reference model of the store, which keeps the full content and the events of every revision. It supports the
+ * requests that {@link Requests} generates. Keys are ASCII.
  */
 final class StoreModel {
     private final List<NavigableMap<String, KeyValue>> contents = new ArrayList<>();
@@ -51,10 +51,10 @@ final class StoreModel {
         }
     }
 
-    /** A lease: which grant made it, and for how long. */
+    /** A lease, with the sequence number of the grant that created it and its TTL. */
     private record Leased(long grant, long seconds) {}
 
-    /** A request that the store must refuse. */
+    /** Thrown for a request that the store must reject. */
     private static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -70,28 +70,31 @@ final class StoreModel {
         return contents.size() - 1L;
     }
 
-    /** The oldest revision that can be read; -1 if there was no compaction. */
+    /** Returns the oldest readable revision, or -1 if the store was never compacted. */
     long compacted() {
         return compacted;
     }
 
-    /** What changed in a revision, each change with the version that it ended. */
+    /** Returns the events of a revision, each with the previous version of its key. */
     List<Event> changesOf(long revision) {
         return events.get((int) revision);
     }
 
-    /** The leases that there are. */
+    /** Returns the IDs of the existing leases. */
     List<Long> leases() {
         return List.copyOf(leases.keySet());
     }
 
-    /** Which grant made a lease, since an id may be used again; 0 if there is none. */
+    /**
+     * Returns the sequence number of the grant that created a lease, or 0 if the lease does not exist. It distinguishes
+     * leases that reuse an ID.
+     */
     long grantOf(long lease) {
         Leased found = leases.get(lease);
         return found == null ? 0 : found.grant;
     }
 
-    /** Executes the next request of the log, which stands there in {@code term}. */
+    /** Executes the next request in the log, whose entry has the given term. */
     Answer execute(Message request, long term) {
         begin();
         try {
@@ -171,7 +174,7 @@ final class StoreModel {
                 .build();
     }
 
-    /** Each lease that is still there takes its keys along in a revision of its own. */
+    /** Expires the listed leases that still exist. The keys of each lease are deleted in a separate revision. */
     private ExpireLeasesResponse expire(ExpireLeasesRequest expiry, long term) throws Refused {
         checkTerm(expiry.getTerm(), term);
         for (long lease : expiry.getIDsList()) {
@@ -211,7 +214,7 @@ final class StoreModel {
                 .build();
     }
 
-    /** What a read must answer where {@code revision} is the newest one. */
+    /** Returns the expected result of a read on a store whose current revision is {@code revision}. */
     Answer read(RangeRequest range, long revision) {
         long at = range.getRevision() > 0 ? range.getRevision() : revision;
         return Answer.of(range(range, contents.get((int) at), revision));

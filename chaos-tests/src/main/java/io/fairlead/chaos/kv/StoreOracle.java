@@ -20,21 +20,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges what stores do and what clients see, by a model that executes the log once: whoever is first to apply a command
- * lets the model execute it, and everybody else, and every client, must agree. Histories are linearizable if this holds:
- * every answer is the model's at the command's place in the log, which is behind all that was answered before the call
- * began; every read is of one revision, no older than what anybody had seen before it began.
+ * Checks the stores and the clients' results against a reference model. The model executes each command when the first
+ * member applies it, and all members and clients must get the same result.
+ *
+ * <p>Two checks establish linearizability. Each write's result is the model's at its log index, which follows all
+ * writes acknowledged before it was sent. Each read shows a single revision, at least as new as any that a client saw
+ * before the read was sent.
  *
  * <p><b>Threads:</b> one.
  */
 final class StoreOracle {
-    /** Members' clocks run at most so much faster than the time of the simulation. */
+    /** The maximum rate of a member's clock, relative to virtual time. */
     private static final double FASTEST_CLOCK = 1.25;
 
-    /** A member takes a longer jump of its clock for a pause, which must not shorten leases by more than this. */
+    /** The most that one clock jump may shorten a lease. A member treats a longer jump as a process pause. */
     private static final long LONGEST_UNNOTICED_JUMP = 1_000_000_000;
 
-    /** A store begins at the revision before. */
+    /** The revision of the first change. An empty store is at revision 1. */
     private static final long FIRST_CHANGE = 2;
 
     private record Effect(long index, Answer answer) {}
@@ -47,7 +49,7 @@ final class StoreOracle {
     private final TreeMap<Long, State> states = new TreeMap<>();
     private final Map<State, Long> hashes = new HashMap<>();
     private final Set<Long> refused = new HashSet<>();
-    /** Until when each grant of a lease lives at least, and when it expired, by {@link #fastestTime}. */
+    /** For each lease grant, the {@link #fastestTime} before which it must not expire. */
     private final Map<Long, Long> promises = new HashMap<>();
 
     private final Map<Long, Long> ended = new HashMap<>();
@@ -65,16 +67,16 @@ final class StoreOracle {
         return model;
     }
 
-    /** A client is about to ask for this; returns the request's number. */
+    /** Records a request that a client is about to send, and returns its serial number. */
     long ask(Message request) {
         long serial = asked.size() + 1L;
         asked.put(serial, request);
         return serial;
     }
 
-    // ------------------------------------------------------------------------------------------- what stores do
+    // Checks of the members' stores
 
-    /** A member has applied a command. */
+    /** Checks the result of a command that a member has applied. */
     void applied(long member, Command command, KvResult result) {
         long asker = Requests.serialOf(command.payload());
         long serial = asker == 0 ? -command.index() : asker;
@@ -111,13 +113,16 @@ final class StoreOracle {
         return (long) (watched.scheduler().now() * FASTEST_CLOCK) + jumped;
     }
 
-    /** A client was told that a lease lives for so long from {@code asked}, which is a {@link #fastestTime}. */
+    /**
+     * Records an acknowledged lease renewal. The lease must live for {@code seconds} from the {@link #fastestTime} at
+     * which the renewal was sent.
+     */
     void promised(long lease, long grant, long asked, long seconds) {
         long until = asked + seconds * 1_000_000_000;
         promises.merge(grant, until, Math::max);
         long present = model.grantOf(lease);
         if (grant != 0 && present != grant && (present != 0 || !ended.containsKey(grant))) {
-            return; // Revoked meanwhile, or granted anew: then the answer may be about the new one.
+            return; // The lease was revoked or granted again, so the response may refer to the new lease.
         }
         Long end = ended.get(grant);
         if (end != null && end < until && end > asked) {
@@ -142,7 +147,10 @@ final class StoreOracle {
         }
     }
 
-    /** A member's store has everything up to an entry, and nothing more: after a restart, or out of a snapshot. */
+    /**
+     * Checks that a store reflects exactly the log up to {@code index}, for example after a restart or a snapshot
+     * restore.
+     */
     void hasApplied(long member, long index, long revision, long compacted) {
         State found = new State(revision, compacted);
         State expected = states.floorEntry(index).getValue();
@@ -154,7 +162,7 @@ final class StoreOracle {
         }
     }
 
-    /** A member's hash at a revision, which all members that have compacted alike must have. */
+    /** Checks that all members with the same compacted revision have the same hash at a revision. */
     void hashed(long member, long revision, long compacted, long hash) {
         Long other = hashes.putIfAbsent(new State(revision, compacted), hash);
         if (other != null && other != hash) {
@@ -165,9 +173,9 @@ final class StoreOracle {
         }
     }
 
-    // ----------------------------------------------------------------------------------------- what clients see
+    // Checks of the clients' results
 
-    /** A write was refused: it never takes effect. */
+    /** Records that a write was rejected, and so must never take effect. */
     void refused(long serial) {
         refused.add(serial);
         if (effects.containsKey(serial)) {
@@ -175,7 +183,7 @@ final class StoreOracle {
         }
     }
 
-    /** A write was answered. Returns where it stands in the log. */
+    /** Checks the result of an acknowledged write, and returns its log index. */
     long answered(long member, long serial, KvResult result, long floor) {
         Effect effect = effects.get(serial);
         Message request = asked.get(serial);
@@ -192,9 +200,9 @@ final class StoreOracle {
     }
 
     /**
-     * A read was answered.
+     * Checks the result of a read.
      *
-     * @param floor the revision that the reader had to see at least
+     * @param floor the lowest revision that the read may show
      */
     void read(long member, RangeRequest range, KvResult result, long floor) {
         if (result.isError()) {
@@ -216,7 +224,7 @@ final class StoreOracle {
         }
     }
 
-    /** A watcher that had seen everything before {@code from} was told this, by a member at the result's revision. */
+    /** Checks the events that a member returned for the revisions from {@code from} up to the result's revision. */
     void watched(long member, long from, List<Event> events, KvResult result, long compacted) {
         if (result.isError()) {
             if (result.error() != KvError.COMPACTED || from >= model.compacted()) {
@@ -248,8 +256,8 @@ final class StoreOracle {
     }
 
     /**
-     * A watcher of everything, that had been told all before {@code from}, was told these events. Returns what comes next
-     * for it.
+     * Checks the events delivered to a watch on all keys that expects revision {@code from} next. Returns the revision
+     * that it expects after them.
      */
     long told(long member, long from, List<Event> events) {
         long revision = Math.max(FIRST_CHANGE, from);
@@ -270,7 +278,10 @@ final class StoreOracle {
         return revision;
     }
 
-    /** A version that was ended may be left out if nobody wants it, or if it was compacted. */
+    /**
+     * Returns whether two event lists match. A key's previous version may be missing, because it was not requested or
+     * was compacted.
+     */
     private static boolean isAlike(List<Event> expected, List<Event> found, long revision) {
         for (int i = 0; i < expected.size(); i++) {
             Event wanted = expected.get(i);
@@ -283,7 +294,7 @@ final class StoreOracle {
         return revision > 0;
     }
 
-    /** A watcher was told that what it should hear of next is gone. */
+    /** Checks that a watch was cancelled for compaction only if its next revision really was compacted. */
     void overtaken(long member, long next, long compacted) {
         if (next >= compacted || compacted > model.compacted()) {
             fail(

@@ -8,16 +8,16 @@ import java.io.UncheckedIOException;
 
 /** Runs scenarios with the key-value store instead of a map. <b>Threads:</b> any. */
 public final class StoreSimulation {
-    /** What {@code chaos simulate} is told to do this. */
+    /** The option of {@code chaos simulate} that selects this simulation. */
     public static final String OPTION = " --store kv";
 
     private StoreSimulation() {}
 
     /**
-     * Runs a scenario; {@code echo} prints everything that happens. Ids of what can be found beside Raft's: S1 an answer is
-     * not the model's, S2 a command took effect twice or though it was refused, S3 a history is not linearizable, S4 two
-     * stores differ, S5 a store did not come back as it was, S6 a watcher missed something, S7 a lease
-     * expired although somebody had been told that it lives.
+     * Runs a scenario; {@code echo} prints every event. In addition to Raft's invariants, it reports these failures:
+     * S1, a result differs from the model's; S2, a command took effect twice or after it was rejected; S3, a history is
+     * not linearizable; S4, two stores differ; S5, a store recovered the wrong state; S6, a watcher missed an event;
+     * S7, a renewed lease expired early.
      */
     public static SimulationResult run(Scenario scenario, boolean echo) {
         try (Stores stores = new Stores(scenario.seed())) {

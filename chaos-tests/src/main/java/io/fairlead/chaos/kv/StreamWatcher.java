@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that watches everything, as clients do: it stays with a member for a while, stops reading now and then, and goes
- * on at another one where it was. Every event reaches it once, whoever tells it.
+ * A client that watches all keys through a stream. It sometimes stops reading, and sometimes resumes on another member.
+ * It must receive every event exactly once.
  *
  * <p><b>Threads:</b> one.
  */
 final class StreamWatcher {
     private static final long LABEL = 14;
-    /** The revision of a store in which nothing has happened, and which has no event. */
+    /** The revision of an empty store. This revision has no events. */
     private static final long EMPTY = 1;
 
     private static final double MEAN_STAY = 800e6;
@@ -47,7 +47,7 @@ final class StreamWatcher {
         random = Randomness.of(cluster.seed(), "stream watcher", number);
     }
 
-    /** Moves from member to member from now on, to the end of the run. */
+    /** Schedules the watcher's next move to another member. Moves repeat until the run ends. */
     void start() {
         cluster.scheduler().after(random.exponential(MEAN_STAY), LABEL, this::move);
     }
@@ -76,7 +76,7 @@ final class StreamWatcher {
         }
     }
 
-    /** Tells if it has been told of everything that the model knows, or is not connected. */
+    /** Returns true if the watcher has received all events of the model, or is disconnected or stalled. */
     boolean isUpToDate() {
         Stay present = stay;
         return present == null
@@ -86,7 +86,7 @@ final class StreamWatcher {
                 || oracle.model().revision() == EMPTY;
     }
 
-    /** One stream to one life of a member. */
+    /** A watch stream to one process run of a member. */
     private final class Stay implements WatchListener {
         private final SimMember<KvResult> member;
         private final int life;

@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Lets a real snapshot travel through the simulated cluster as a ticket with some ballast, which grows with the store: the
- * real one's size differs from run to run, as what RocksDB writes into its files does, and two runs must be alike.
+ * Replaces each RocksDB snapshot in the simulated cluster with a reference, plus padding that grows with the store. The
+ * size of a real snapshot varies between runs, which would break determinism.
  *
  * <p><b>Threads:</b> one.
  */
@@ -27,7 +27,7 @@ public final class Tickets {
         this.directory = directory;
     }
 
-    /** A snapshot that writes a ticket for the real one. */
+    /** Returns a snapshot that saves the real one to a file, and writes only a reference and padding. */
     public Snapshot snapshot(Snapshot real, long size) {
         return new Snapshot() {
             @Override
@@ -49,7 +49,10 @@ public final class Tickets {
         };
     }
 
-    /** The real snapshot of a ticket. Where the ticket and its ballast cannot be read, neither can the real one. */
+    /**
+     * Opens the real snapshot behind a reference. Reading it also reads the reference's padding, so that simulated read
+     * errors reach the caller.
+     */
     public InputStream redeem(InputStream ticket) throws IOException {
         Path file = file(new DataInputStream(ticket).readLong());
         long length = Files.size(file);

@@ -1,6 +1,6 @@
 /**
- * The key-value store under the simulator: real state machines on RocksDB, a model beside them, and clients that write,
- * read and watch.
+ * Simulates the key-value store: real state machines on RocksDB, a reference model, and clients that write, read and
+ * watch.
  */
 @NullMarked
 package io.fairlead.chaos.kv;

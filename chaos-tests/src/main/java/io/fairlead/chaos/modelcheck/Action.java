@@ -5,11 +5,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that can happen in a {@link World}.
+ * A possible transition from a {@link World}.
  *
- * @param member to whom
- * @param which which message under way; how many writes survive a crash
- * @param message what is delivered or lost
+ * @param member the affected member
+ * @param which the index of the in-flight message or, for a crash, the number of pending writes that survive
+ * @param message the message that is delivered or dropped
  */
 record Action(Kind kind, long member, int which, @Nullable RaftMessage message) {
     enum Kind {

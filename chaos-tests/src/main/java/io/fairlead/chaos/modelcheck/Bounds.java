@@ -1,18 +1,18 @@
 package io.fairlead.chaos.modelcheck;
 
 /**
- * How much may happen in an exploration.
+ * The bounds of the state space that the model checker explores.
  *
- * @param voters members that found the cluster
- * @param spares members that may join
- * @param messages how many messages may be under way; what is sent beyond that is lost
- * @param left how often each {@link Event} may still happen, four bits for each
+ * @param voters the number of initial voters
+ * @param spares the number of members that may join
+ * @param messages the maximum number of messages in flight; further messages are dropped
+ * @param left the remaining budget of each {@link Event}, in four bits each
  */
 public record Bounds(int voters, int spares, int messages, long left) {
     private static final int BITS = 4;
     private static final int MOST = (1 << BITS) - 1;
 
-    /** What happens only so often. Deliveries, completed writes and restarts may always happen. */
+    /** The events whose number is limited. Deliveries, completed writes and restarts are unlimited. */
     public enum Event {
         /** An election timeout. */
         TIMEOUT,
@@ -24,18 +24,18 @@ public record Bounds(int voters, int spares, int messages, long left) {
         DROP,
         /** A message is delivered, and kept to be delivered once more. */
         DUPLICATE,
-        /** A member dies, with what it has not yet written. */
+        /** A member crashes, and loses its unsynced writes. */
         CRASH,
         /** A leader is asked to remove or to add a voter. */
         CHANGE
     }
 
-    /** A cluster to which nothing happens. */
+    /** Returns bounds in which every limited event has a budget of zero. */
     public static Bounds of(int voters, int spares, int messages) {
         return new Bounds(voters, spares, messages, 0);
     }
 
-    /** Allows an event so many times, at most 15. */
+    /** Returns a copy that allows an event the given number of times, at most 15. */
     public Bounds with(Event event, int times) {
         if (times < 0 || times > MOST) {
             throw new IllegalArgumentException(event + " may happen 0 to " + MOST + " times, not " + times);
@@ -56,7 +56,7 @@ public record Bounds(int voters, int spares, int messages, long left) {
         return with(event, left(event) - 1);
     }
 
-    @SuppressWarnings("EnumOrdinal") // Lives no longer than the process.
+    @SuppressWarnings("EnumOrdinal") // The ordinal is never stored outside this process.
     private static int shift(Event event) {
         return event.ordinal() * BITS;
     }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a member has on disk: hard state, log and newest snapshot. */
+/** An in-memory model of a member's disk: hard state, log and newest snapshot. */
 public final class CoreDisk {
     private final Configuration initial;
     private HardState hardState = HardState.INITIAL;
@@ -22,7 +22,7 @@ public final class CoreDisk {
     private final List<Entry> entries = new ArrayList<>();
     private @Nullable SnapshotMeta snapshot;
 
-    /** An empty disk of a member that knows the group's first configuration. */
+    /** Creates an empty disk for a member with the given initial configuration. */
     public CoreDisk(Configuration initial) {
         this.initial = initial;
     }
@@ -79,7 +79,7 @@ public final class CoreDisk {
                 : entries.get((int) (index - beforeFirst.index() - 1)).id();
     }
 
-    /** Tells if an entry is there, or in the snapshot. */
+    /** Returns whether an entry is in the log or is covered by the snapshot. */
     boolean holds(EntryId id) {
         SnapshotMeta known = snapshot;
         return (known != null && id.index() <= known.lastIncluded().index())

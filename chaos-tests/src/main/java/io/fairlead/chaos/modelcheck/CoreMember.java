@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a member: a real core on a disk that syncs when it is told to. What is committed is applied at once.
+ * One process run of a member: a real consensus core on a disk that syncs only on request. Committed entries are
+ * applied immediately.
  *
  * <p><b>Threads:</b> one.
  */
@@ -37,7 +38,10 @@ public final class CoreMember implements Outbox {
     private @Nullable SnapshotMeta installing;
     private long steps;
 
-    /** Begins a life with what is on the disk; {@code events} hears of what else happens, in words. */
+    /**
+     * Starts a member from its disk. {@code events} receives descriptions of the core's outputs other than messages and
+     * writes.
+     */
     CoreMember(long id, CoreDisk disk, ServerSettings settings, long now, Consumer<String> events) {
         this.disk = disk;
         this.events = events;
@@ -48,12 +52,12 @@ public final class CoreMember implements Outbox {
         }
     }
 
-    /** Limits small enough to matter in small logs. */
+    /** Returns settings whose limits are small enough to be reached with short logs. */
     static ServerSettings settings(long id) {
         return new ServerSettings(id, ELECTION_TIMEOUT, HEARTBEAT, 1 << 12, 4, 1 << 16, 1 << 16, 1 << 16, 1 << 16);
     }
 
-    /** One step: the input, and what follows from it. */
+    /** Passes one input to the core, and then applies the resulting commits and snapshots. */
     void step(long now, Consumer<RaftServer> input) {
         steps++;
         input.accept(server);
@@ -72,7 +76,7 @@ public final class CoreMember implements Outbox {
         }
     }
 
-    /** The oldest write reaches the disk; what waited for it leaves. */
+    /** Syncs the oldest pending write, and sends the messages that waited for it. */
     void persist(long now) {
         PersistBatch batch = writing.remove();
         disk.write(batch);
@@ -80,12 +84,12 @@ public final class CoreMember implements Outbox {
         step(now, core -> core.onPersisted(batch.number(), now));
     }
 
-    /** Writes the oldest write, but nobody hears of it: what a crash right after a sync leaves. */
+    /** Syncs the oldest pending write without notifying the core, as in a crash right after a sync. */
     void writeUnnoticed() {
         disk.write(writing.remove());
     }
 
-    /** The snapshot that was offered arrives, and is installed. */
+    /** Completes the transfer of the offered snapshot, and installs it. */
     void installSnapshot(long now) {
         SnapshotMeta snapshot = fetching;
         if (snapshot == null) {
@@ -95,7 +99,7 @@ public final class CoreMember implements Outbox {
         step(now, core -> core.onSnapshotReceived(snapshot, now));
     }
 
-    /** Takes a snapshot of what is applied and forgets the log up to there. */
+    /** Takes a snapshot at the applied index, and compacts the log up to it. */
     void takeSnapshot(long now) {
         EntryId last = server.entryId(server.appliedIndex());
         SnapshotMeta snapshot = new SnapshotMeta(
@@ -113,7 +117,7 @@ public final class CoreMember implements Outbox {
         });
     }
 
-    /** How many steps this life has taken. */
+    /** Returns the number of steps since the member started. */
     long steps() {
         return steps;
     }
@@ -138,7 +142,7 @@ public final class CoreMember implements Outbox {
         return fetching != null;
     }
 
-    /** What was sent since the last call. */
+    /** Removes and returns the messages sent since the last call. */
     List<RaftMessage> takeSent() {
         List<RaftMessage> taken = sent;
         sent = new ArrayList<>();

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Visits every state that a small cluster of real cores can reach within bounds, in every order of events, and checks
- * figure 3 in each. Cores are deterministic, so a state that was visited before, by whatever way, need not be again.
+ * A model checker. It visits every state that a small cluster of real consensus cores can reach within given bounds,
+ * and checks the safety properties of figure 3 of the Raft paper in each. Cores are deterministic, so each state is
+ * expanded only once.
  *
  * <p><b>Threads:</b> one.
  */
@@ -17,16 +18,16 @@ public final class Explorer {
     private long steps;
 
     /**
-     * What came of an exploration.
+     * The result of model checking.
      *
-     * @param states different states that were visited
-     * @param steps steps that were taken to find them
-     * @param complete whether there are no others within the bounds
-     * @param violation the first property that does not hold, and the steps that lead there
+     * @param states the number of distinct states visited
+     * @param steps the number of transitions executed
+     * @param complete whether all states within the bounds were visited
+     * @param violation the first violated property, and the steps that lead to it
      */
     public record Result(long states, long steps, boolean complete, Optional<String> violation) {}
 
-    /** A property does not hold. */
+    /** Thrown when a safety property is violated. The message lists the steps that lead to the violation. */
     static final class Violation extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -35,12 +36,12 @@ public final class Explorer {
         }
     }
 
-    /** An exploration that has not begun. */
+    /** Creates a model checker for the given bounds. */
     public Explorer(Bounds bounds) {
         this.bounds = bounds;
     }
 
-    /** Explores, the latest state first, until nothing is left, or so many states are known, or something is wrong. */
+    /** Explores depth-first until all states are visited, {@code maxStates} is reached, or a property is violated. */
     public Result explore(long maxStates) {
         World first = World.initial(bounds);
         visited.add(first.fingerprint());

@@ -12,14 +12,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number that two objects share exactly if they will behave alike, but for chance and time: all their fields, and those of
- * what they refer to. So that nothing is overlooked when the core learns something new, fields are found by themselves,
- * and only those are left out that are listed here.
+ * Hashes an object graph so that objects with the same future behavior, apart from randomness and timing, have the same
+ * hash. Fields are found by reflection and only the listed ones are excluded, so a new field of the core cannot be
+ * overlooked.
  */
 final class Fingerprint {
     private static final String OURS = "io.fairlead.";
 
-    /** Time: when something happens is the explorer's choice. Numbers that only count: how a state was reached. */
+    /**
+     * The names of the fields that are not hashed. Times are excluded because the model checker chooses when events
+     * happen, and counters because they only reflect how a state was reached.
+     */
     private static final Set<String> LEFT_OUT = Set.of(
             "random",
             "deadline",
@@ -44,12 +47,12 @@ final class Fingerprint {
             "batch",
             "number",
             "life",
-            "quiet", // Groups stay awake here, since nobody tells of nodes.
+            "quiet", // Groups never quiesce here, because no node heartbeats are simulated.
             "outbox",
             "settings",
             "dispatch");
 
-    /** Parts of the server that other parts refer to as well. */
+    /** The server components that have several references. Each is hashed only once, through the server. */
     private static final Set<String> PARTS_OF_SERVER = Set.of(
             "RaftServer",
             "ReplicatedLog",
@@ -82,7 +85,7 @@ final class Fingerprint {
         hash = mix(hash, value);
     }
 
-    @SuppressWarnings("EnumOrdinal") // Lives no longer than the process.
+    @SuppressWarnings("EnumOrdinal") // The ordinal is never stored outside this process.
     private void add(@Nullable Object object) {
         if (object == null) {
             add(-1L);

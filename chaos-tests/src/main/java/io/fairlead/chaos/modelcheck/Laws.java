@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Figure 3's properties, and that promises are on disk before they are made; with what has to be remembered to check them:
- * who led each term, what was committed, and in which term.
+ * Checks the safety properties of figure 3 of the Raft paper, and that votes and acknowledgments are durable before
+ * they are sent. Holds the history that these checks need: each term's leader, the committed entries, and the terms in
+ * which they were committed.
  */
 final class Laws {
     static final Laws INITIAL = new Laws(new long[1], new long[1], new long[1]);
@@ -26,7 +27,7 @@ final class Laws {
         this.committedIn = committedIn;
     }
 
-    /** Checks what one member's step has changed; answers what is to be remembered from now on. */
+    /** Checks the changes of one member's step, and returns the updated history of leaders and commits. */
     Laws check(Slot[] members, Slot before, Slot after) {
         if (!after.up) {
             return this;
@@ -108,7 +109,9 @@ final class Laws {
         return voters.isEmpty() || holders > voters.size() / 2;
     }
 
-    /** A vote, a candidacy and an acknowledgement are on disk when they leave. */
+    /**
+     * Checks that votes, candidacies and acknowledged entries are on disk when the messages that report them are sent.
+     */
     static void checkPromises(Slot sender, List<RaftMessage> sent) {
         for (RaftMessage message : sent) {
             if (message instanceof RequestVoteReply reply && reply.granted()) {

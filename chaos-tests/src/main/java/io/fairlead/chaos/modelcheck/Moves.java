@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What members have become by what they were given. There are far fewer states of a member than states of a cluster, so
- * hardly any step has to be taken twice.
+ * Caches the state transitions of single members. A member has far fewer states than a cluster, so most transitions are
+ * cache hits.
  */
 final class Moves {
     private final Map<Long, Move> known = new HashMap<>();
 
     /**
-     * A step of one member.
+     * A state transition of one member.
      *
-     * @param after what it has become
-     * @param sent what it sent
+     * @param after the member's new state
+     * @param sent the messages that the member sent
      */
     record Move(Slot after, List<Sent> sent) {}
 
@@ -25,9 +25,9 @@ final class Moves {
     record Sent(RaftMessage message, long print) {}
 
     /**
-     * Gives a member something.
+     * Returns the transition that an input causes in a member, from the cache if possible.
      *
-     * @param key differs from one input to another
+     * @param key uniquely identifies the input
      */
     Move give(Slot slot, long key, Consumer<CoreMember> input) {
         Long both = Fingerprint.mix(slot.fingerprint, key);
@@ -52,7 +52,7 @@ final class Moves {
                         .toList());
     }
 
-    /** The member dies; so many of its writes under way are on disk. */
+    /** Returns a member's state after a crash in which {@code writes} pending writes reached the disk. */
     Slot crash(Slot slot, int writes) {
         return known.computeIfAbsent(
                         Fingerprint.mix(slot.fingerprint, -100L - writes),
@@ -60,14 +60,14 @@ final class Moves {
                 .after();
     }
 
-    /** The member begins another life. */
+    /** Returns a member's state after a restart. */
     Slot restart(Slot slot) {
         return known.computeIfAbsent(
                         Fingerprint.mix(slot.fingerprint, -200L), key -> new Move(slot.started(), List.of()))
                 .after();
     }
 
-    /** How many steps of single members are known. */
+    /** Returns the number of cached transitions. */
     int size() {
         return known.size();
     }

@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member at one point of an exploration, as a value. A core cannot be copied, but it is deterministic: its state is what
- * it was given since its life began, and giving it that again makes another one.
+ * The immutable state of one member in the model checker. A consensus core cannot be copied, but it is deterministic,
+ * so it is rebuilt by replaying its inputs since it started.
  */
 final class Slot {
-    /** Everything that a member was given in its life; the newest first. */
+    /** A linked list of all inputs since a member started, newest first. */
     record Inputs(@Nullable Inputs earlier, Consumer<CoreMember> newest) {}
 
     final long id;
@@ -68,7 +68,7 @@ final class Slot {
         return terms;
     }
 
-    /** A member that has never run. */
+    /** Returns the state of a member that has just started with an empty disk. */
     static Slot fresh(long id, Configuration initial) {
         return down(id, new CoreDisk(initial)).started();
     }
@@ -77,7 +77,7 @@ final class Slot {
         return new Slot(id, disk, null, null, disk);
     }
 
-    /** The member as it is, running; whoever asks may do with it what he likes. */
+    /** Rebuilds a running member in this state by replaying its inputs. The caller may modify the result. */
     CoreMember wake() {
         CoreMember member = new CoreMember(id, diskAtStart.copy(), CoreMember.settings(id), World.NOW, nobody -> {});
         List<Consumer<CoreMember>> all = new ArrayList<>();
@@ -91,12 +91,12 @@ final class Slot {
         return member;
     }
 
-    /** What a member that was woken from this one and then given {@code input} has become. */
+    /** Returns the state of a member that was rebuilt from this state and has then processed {@code input}. */
     Slot after(Consumer<CoreMember> input, CoreMember become) {
         return new Slot(id, diskAtStart, new Inputs(inputs, input), become, become.disk());
     }
 
-    /** The member dies; so many of the writes under way still reached the disk. */
+    /** Returns the state after a crash in which {@code writes} pending writes reached the disk. */
     Slot crashed(int writes) {
         CoreMember member = wake();
         for (int i = 0; i < writes; i++) {
@@ -105,7 +105,7 @@ final class Slot {
         return down(id, member.disk());
     }
 
-    /** The member begins another life. */
+    /** Returns the state after the member has started from its disk. */
     Slot started() {
         CoreMember member = new CoreMember(id, diskAtStart.copy(), CoreMember.settings(id), World.NOW, nobody -> {});
         return new Slot(id, diskAtStart, null, member, diskAtStart);

@@ -1,13 +1,13 @@
 package io.fairlead.chaos.modelcheck;
 
-/** A set of fingerprints, eight bytes each and room to spare. */
+/** An open-addressing hash set of 64-bit state fingerprints. */
 final class VisitedStates {
     private static final double FULL = 0.7;
 
     private long[] table = new long[1 << 16];
     private long size;
 
-    /** Adds one; answers whether it is new. */
+    /** Adds a fingerprint, and returns whether it was new. */
     boolean add(long fingerprint) {
         if (size > table.length * FULL) {
             grow();

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of a small cluster, as a value: its members, the messages under way, and what may still happen. When
- * something happens is free: a follower's timeout may pass at any moment, and whoever is asked for a vote has not heard of
- * a leader for long.
+ * An immutable state of a small cluster: its members, the messages in flight and the remaining event budgets. Time is
+ * not modelled: an election timeout may expire at any point, and a voter never rejects a candidate because of recent
+ * contact with a leader.
  */
 final class World {
     static final long NOW = 1_000_000L * CoreMember.MILLIS;
@@ -35,7 +35,7 @@ final class World {
     private final Moves moves;
     private final long[] prints;
 
-    /** How a state was reached. */
+    /** The sequence of actions that leads to a state. */
     record Path(@Nullable Path before, Action action) {
         List<String> steps() {
             List<String> steps = new ArrayList<>();
@@ -63,7 +63,7 @@ final class World {
         this.path = path;
     }
 
-    /** A cluster whose members have just been started for the first time. */
+    /** Returns the state of a cluster whose members have just started for the first time. */
     static World initial(Bounds bounds) {
         List<Member> founders = new ArrayList<>();
         for (long id = 1; id <= bounds.voters(); id++) {
@@ -77,7 +77,7 @@ final class World {
         return new World(members, new RaftMessage[0], new long[0], bounds, Laws.INITIAL, new Moves(), null);
     }
 
-    /** What can happen next. */
+    /** Returns the actions that are possible in this state. */
     List<Action> actions() {
         List<Action> actions = new ArrayList<>();
         for (int i = 0; i < messages.length; i++) {
@@ -131,7 +131,7 @@ final class World {
         }
     }
 
-    /** The state after an action. */
+    /** Returns the state that results from an action. */
     World after(Action action) {
         Path reached = new Path(path, action);
         try {
@@ -166,8 +166,8 @@ final class World {
         return bounds.spend(event);
     }
 
-    /** Tells one input of a member from all others. */
-    @SuppressWarnings("EnumOrdinal") // Lives no longer than the process.
+    /** Returns a cache key that uniquely identifies the input that an action gives to a member. */
+    @SuppressWarnings("EnumOrdinal") // The ordinal is never stored outside this process.
     private long key(Action action) {
         return switch (action.kind()) {
             case DELIVER, DUPLICATE -> prints[action.which()];
@@ -191,7 +191,10 @@ final class World {
         };
     }
 
-    /** What a leader says may be new whenever it arrives: that something newer came before would be the same as a loss. */
+    /**
+     * Gives a leader's message a new send time, so that the follower never ignores it as outdated. An ignored message
+     * is equivalent to a dropped one, which is explored separately.
+     */
     private static RaftMessage sentJustNow(RaftMessage message, long now) {
         if (message instanceof AppendEntries append) {
             return new AppendEntries(
@@ -223,7 +226,7 @@ final class World {
                         NOW));
     }
 
-    /** Removes the first other voter, or adds a spare one. */
+    /** Returns an input that makes the leader remove the first other voter, or add a spare member as a voter. */
     private Consumer<CoreMember> change(Slot leader, boolean add) {
         List<Member> voters = new ArrayList<>();
         long skipped = add ? 0 : leader.id == 1 ? 2 : 1;
@@ -264,7 +267,10 @@ final class World {
         return new World(members, fewer, fewerPrints, bounds, laws, moves, path);
     }
 
-    /** Messages in the order of their fingerprints; the same message twice is once. */
+    /**
+     * Returns this state with the messages of a transition added. In-flight messages are sorted by fingerprint, and
+     * duplicates are kept once.
+     */
     private World with(Moves.Move move) {
         World all = this;
         for (Moves.Sent sent : move.sent()) {
@@ -287,7 +293,7 @@ final class World {
         return new World(members, more, morePrints, bounds, laws, moves, path);
     }
 
-    /** Two states with the same number have the same future. */
+    /** Returns a hash of this state. States with equal hashes are treated as equivalent. */
     long fingerprint() {
         long print = bounds.left() + 1;
         for (Slot member : members) {

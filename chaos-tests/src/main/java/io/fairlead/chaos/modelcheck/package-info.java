@@ -1,6 +1,6 @@
 /**
- * Real cores without a runtime: nothing happens to them but what is asked for, one step at a time. Small clusters of them
- * can be explored in every order of events, and scripted.
+ * Drives real consensus cores step by step, without a runtime. The model checker explores every order of events in
+ * small clusters of them, and scripted tests run chosen orders.
  */
 @NullMarked
 package io.fairlead.chaos.modelcheck;

@@ -4,7 +4,7 @@ package io.fairlead.chaos.registry;
 enum Api {
     NATIVE,
     EUREKA,
-    /** With a TTL check: an instance that misses it becomes critical, and stays registered. */
+    /** The Consul API with a TTL check. An instance that misses the TTL becomes critical, and stays registered. */
     CONSUL,
     /** An instance that misses its heartbeats first becomes unhealthy, and is removed later. */
     NACOS;
@@ -15,7 +15,7 @@ enum Api {
     private static final String NACOS_KNOWN = "10200";
     private static final int NACOS_REMOVAL_DELAY_SECONDS = 2;
 
-    /** What a client registers. All APIs show it under {@code id}. */
+    /** The identity of a service instance. All APIs list the instance under {@code id}. */
     record Identity(String service, String id, String host, int port) {
         String nativePath() {
             return SERVICES + service + "/instances/" + id.replace("#", "%23");
@@ -97,7 +97,10 @@ enum Api {
         };
     }
 
-    /** Nacos clients deregister whenever they shut down, so there the operator's settings stay. */
+    /**
+     * Returns whether deregistering clears the operator's settings. Nacos keeps them, because its clients deregister at
+     * every shutdown.
+     */
     boolean deregistrationClearsSettings() {
         return this != NACOS;
     }

@@ -1,4 +1,4 @@
 package io.fairlead.chaos.registry;
 
-/** What a client needs to send requests and to check their effects. */
+/** The shared objects that a simulated client needs to send requests and check their effects. */
 record Clients(Run run, HttpCalls calls, Fleet fleet, Stability stability) {}

@@ -4,7 +4,9 @@ import static io.fairlead.chaos.registry.Run.MILLIS;
 
 import io.fairlead.chaos.sim.Randomness;
 
-/** A process that registers under a new id and dies, again and again. Self-preservation must count it as one loss. */
+/**
+ * A process that repeatedly registers under a new ID and crashes. Self-preservation must count it as one lost instance.
+ */
 final class CrashLoopClient {
     private static final String SERVICE = "crashloop";
     private static final String HOST = "10.0.1.1";
@@ -48,7 +50,10 @@ final class CrashLoopClient {
         });
     }
 
-    /** With a new port each time, only the prompt registration of a successor shows that it is the same process. */
+    /**
+     * Returns whether the registry can attribute a registration to the crash-looping process. If the port changes each
+     * time, that requires the next registration to follow promptly.
+     */
     private boolean isRecognizable(int number, long startedAt) {
         return !changesPort || (number < started && clients.stability().since() < startedAt);
     }

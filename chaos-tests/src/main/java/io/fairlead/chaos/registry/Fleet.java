@@ -17,15 +17,21 @@ import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the committed records of all instances, as of the moment when the first member applies them, and hands them to their checkers. */
+/**
+ * Tracks the committed records of all instances, and passes each change to the instance's checker when the first member
+ * applies it.
+ */
 final class Fleet {
-    /** The settings of self-preservation. Its durations are short so that a run sees them end. */
+    /**
+     * The number of lost instances that does not yet trigger self-preservation. The durations below are short, so that
+     * they end within a run.
+     */
     static final int TOLERATED_LOSSES = 3;
 
     static final long LOSS_WINDOW = 10 * SECONDS;
     static final long MAX_SELF_PRESERVATION = 8 * SECONDS;
 
-    /** How long the leader may take to notice that a loss no longer counts. */
+    /** The time that the leader may take to notice that a lost instance has left the self-preservation window. */
     private static final long REACTION = 3 * SECONDS;
 
     private final Run run;
@@ -37,10 +43,13 @@ final class Fleet {
 
     /** Checks the rules for one instance. */
     interface Checker {
-        /** A change was committed in {@code term}. Null stands for no record. */
+        /**
+         * Called when a change of the instance's record is committed in {@code term}. Null means that the record does
+         * not exist.
+         */
         void onCommitted(@Nullable Instance before, @Nullable Instance after, long term);
 
-        /** Checks that nothing is overdue; called several times a second. */
+        /** Checks that the registry has not missed a failure detection deadline. Called several times a second. */
         void checkDeadlines();
 
         /** Whether the registry has yet to notice that the instance is dead or has recovered. */
@@ -65,7 +74,10 @@ final class Fleet {
         return records.get(id);
     }
 
-    /** A member has applied entries. Each revision belongs to the term of the next key in {@code termsUpToRevision}. */
+    /**
+     * Passes newly applied instance changes to their checkers. {@code termsUpToRevision} gives a revision's term as its
+     * ceiling entry.
+     */
     void applied(KvStore store, NavigableMap<Long, Long> termsUpToRevision) {
         if (store.featureLevel() >= FeatureLevel.ATOMIC_WRITES) {
             run.atomicWritesEnabled();
@@ -90,12 +102,12 @@ final class Fleet {
         }
     }
 
-    /** Probes an instance for a member's process, and returns whether it works. */
+    /** Simulates a health probe by a member's process, and returns whether the probe succeeds. */
     boolean probe(String id, String process) {
         return requireNonNull(probed.get(id)).onProbe(process);
     }
 
-    /** The leader may see an instance of this process as overdue now. */
+    /** Records that the leader may now consider an instance of this process overdue. */
     void noteLoss(String process) {
         lossesByProcess.put(process, run.now());
     }

@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one instance that lives by heartbeats. From the acknowledgement of a heartbeat until its time to live has passed since it was
- * sent, the committed record exists and is healthy. After the last heartbeat it is marked or removed within the bound.
+ * Checks an instance that sends heartbeats. After a heartbeat is acknowledged, the record must exist and be healthy
+ * until the TTL has passed since the heartbeat was sent. After the last heartbeat, the instance must be marked
+ * unhealthy or removed within a time limit.
  */
 final class HeartbeatChecker implements Fleet.Checker {
     private final Run run;
@@ -27,9 +28,9 @@ final class HeartbeatChecker implements Fleet.Checker {
     private int inFlight;
 
     /**
-     * Timeouts are in seconds, 0 for none.
+     * Creates a checker. Timeouts are in seconds; 0 means none.
      *
-     * @param process names the process that self-preservation should count this instance for
+     * @param process returns the process to which self-preservation should attribute this instance
      */
     HeartbeatChecker(
             Clients clients,
@@ -48,15 +49,18 @@ final class HeartbeatChecker implements Fleet.Checker {
         this.settings = settings;
     }
 
-    /** A registration or heartbeat is sent. */
+    /** Records that a registration or heartbeat was sent. */
     void sent() {
         inFlight++;
     }
 
-    /** A registration or heartbeat has ended. {@code promisesHealth} if it ends a timeout, and was sent at feature level 2. */
+    /**
+     * Records the response to a registration or heartbeat. {@code promisesHealth} is true if the request makes an
+     * overdue instance healthy again, and was sent at feature level 2.
+     */
     void ended(Response response, boolean isAcknowledged, boolean promisesHealth) {
         inFlight--;
-        // A server goes on with a request that its client has abandoned.
+        // A server may still execute a request after its client has timed out.
         long afterlife =
                 response.isUnknown() ? run.cluster().config().requestTimeout().toNanos() : 0;
         lastPossibleRenewal = Math.max(lastPossibleRenewal, run.now() + afterlife);
@@ -68,7 +72,7 @@ final class HeartbeatChecker implements Fleet.Checker {
         }
     }
 
-    /** The client deregisters, and so waives what was promised. */
+    /** Records that the client is deregistering, so the instance no longer has to be present or healthy. */
     void deregistering() {
         presentUntil = 0;
         healthyUntil = 0;

@@ -26,7 +26,7 @@ final class HeartbeatClient {
 
     private record Incarnation(int number, Api.Identity who, HeartbeatChecker checker, OperatorSettings settings) {}
 
-    /** {@code mortality} is the chance that it dies instead of sending its next heartbeat. */
+    /** Creates a client. {@code mortality} is the probability that it crashes instead of sending its next heartbeat. */
     HeartbeatClient(Clients clients, int number, double mortality) {
         this.clients = clients;
         this.mortality = mortality;
@@ -61,7 +61,7 @@ final class HeartbeatClient {
         run.step(random.below(3 * SECONDS), () -> renew(true));
     }
 
-    /** The network between the instance and the cluster fails. */
+    /** Suspends the instance's requests until {@code time}, as if its network had failed. */
     void silenceUntil(long time) {
         silentUntil = time;
     }

@@ -40,7 +40,7 @@ final class HttpCalls {
         random = run.random("http");
     }
 
-    /** Sends a request to any server. {@code then} is called once, later. */
+    /** Sends a request to a random running server. The callback is called once, asynchronously. */
     void send(Request request, Consumer<Response> then) {
         List<SimulatedServer> running = servers.running();
         send(running.isEmpty() ? null : random.pick(running), request, then);

@@ -141,7 +141,7 @@ final class LockContenders {
     private void giveUp(Session session) {
         double choice = random.unit();
         if (choice < 0.03 && session.hasTtl) {
-            begin(); // The process dies.
+            begin(); // The client crashes without releasing the lock, and restarts.
         } else if (choice < 0.5) {
             create(successor -> handOver(session, successor));
         } else if (choice < 0.75) {
@@ -199,7 +199,7 @@ final class LockContenders {
         });
     }
 
-    /** Reads the lock, and compares its session with what the clients were told. */
+    /** Reads the lock, and checks its holder against the responses that the clients have received. */
     void checkHolder() {
         clients.calls().send(new Request("GET", LOCK + "?consistent"), response -> {
             if (response.isUnknown()) {

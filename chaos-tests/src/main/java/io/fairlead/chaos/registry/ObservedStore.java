@@ -37,14 +37,17 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
                         result.revision(), commands.get(position).term());
             }
         });
-        // The checker must know a change before any client hears of it.
+        // The checker must see a change before any client receives its result.
         fleet.applied(real().store(), termsUpToRevision);
         for (int position = 0; position < applied.length; position++) {
             results.complete(position, applied[position]);
         }
     }
 
-    /** What survived the last restart counts as flushed, also if the database was kept open instead. */
+    /**
+     * Counts the entries that survived the last restart as durable, even if the simulation kept the database open
+     * without a flush.
+     */
     @Override
     public long durableIndex() {
         return Math.max(openedAtIndex, super.durableIndex());
@@ -62,7 +65,7 @@ final class ObservedStore extends ForwardingMachine<KvStateMachine, KvResult> {
         }
     }
 
-    /** A server stops its services before it closes its store. */
+    /** Sets an action that runs before the store closes. A server uses it to stop its services first. */
     void beforeClose(Runnable action) {
         beforeClose = action;
     }

@@ -33,7 +33,10 @@ final class OperatorSettings {
     private final Clients clients;
     private final Api.Identity who;
 
-    /** Whether each setting is set. One that is missing is being changed, or a change of it has an unknown outcome. */
+    /**
+     * The expected state of each operator setting. A setting is absent while a change is in flight or has an unknown
+     * outcome.
+     */
     private final Map<Setting, Boolean> expected = new EnumMap<>(Setting.class);
 
     private final Set<Setting> changing = EnumSet.noneOf(Setting.class);
@@ -47,7 +50,7 @@ final class OperatorSettings {
         EnumSet.allOf(Setting.class).forEach(setting -> expected.put(setting, false));
     }
 
-    /** Sets or undoes one setting, through any API that can. */
+    /** Sets or undoes a random setting, through a random API that supports it. */
     void changeOne(Randomness random) {
         Setting setting = random.pick(List.of(Setting.values()));
         Boolean was = isDeregistering ? null : expected.remove(setting);
@@ -96,7 +99,7 @@ final class OperatorSettings {
                 });
     }
 
-    /** The instance sends its deregistration. Nothing is checked until that is acknowledged. */
+    /** Suspends the checks until the instance's deregistration is acknowledged. */
     void deregistering(boolean clearsSettings) {
         isDeregistering = true;
         deregistrationClears = clearsSettings;

@@ -11,14 +11,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that the members probe, and that fails and recovers. It is marked unhealthy only after its first probe or enough failed
- * probes in a row, and removed only after they have failed for {@code leaveAfterSeconds}, both as seen by one process.
+ * An instance that the members probe, and that fails and recovers. It may be marked unhealthy only if its first probe
+ * or enough consecutive probes fail. It may be removed only after probes have failed for {@code leaveAfterSeconds}. In
+ * both cases a single process must have seen the failures.
  */
 final class ProbedClient implements Fleet.Checker {
     /** How long a probe takes at most. */
     static final long TIMEOUT = SECONDS;
 
-    /** The share of a member that has failed moves when its lease has expired. */
+    /** The time until other members take over the probes of a failed member, whose lease must expire first. */
     private static final long TAKEOVER = 4 * SECONDS;
 
     private static final int INTERVAL_SECONDS = 1;
@@ -30,14 +31,17 @@ final class ProbedClient implements Fleet.Checker {
     private final int failures;
     private final int leaveAfterSeconds;
 
-    /** What each process has seen since the record last became healthy. */
+    /** The probe failures that each process has seen since the instance last became healthy. */
     private final Map<String, Evidence> evidence = new HashMap<>();
 
     private boolean works = true;
     private long changedAt;
     private long registeredAt;
 
-    /** The present series of failed probes, and the longest ones so far: a verdict may be committed after a later probe. */
+    /**
+     * The current streak of failed probes, and the longest streak so far. The longest is kept because a status change
+     * may be committed after a later probe.
+     */
     private static final class Evidence {
         private int failed;
         private long failingSince;
@@ -124,7 +128,10 @@ final class ProbedClient implements Fleet.Checker {
         }
     }
 
-    /** Below feature level 2 a verdict does not name its term. */
+    /**
+     * Returns whether status changes must be justified by probes. That holds only from feature level 2, where they
+     * carry the leader's term.
+     */
     private boolean isStrict() {
         return run.hasAtomicWritesSince(
                 run.now() - 2 * run.cluster().config().requestTimeout().toNanos());

@@ -24,7 +24,10 @@ public final class RegistrySimulation {
     /** The option of {@code chaos simulate} that selects this simulation. */
     public static final String OPTION = " --store registry";
 
-    /** Faults of disks and of the membership are left to the simulations of the layers below. */
+    /**
+     * The faults that the registry simulation injects. Disk errors and membership changes are covered by the
+     * simulations of lower layers.
+     */
     private static final Set<FaultKind> KINDS = EnumSet.of(
             FaultKind.NET_DELAY,
             FaultKind.NET_LOSS,

@@ -17,7 +17,10 @@ import io.fairlead.server.replica.Caller;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws and starts the clients of a run. When they stop, all instances die at once, which self-preservation must outlast. */
+/**
+ * Creates and starts the random clients of a registry simulation. At the end all instances stop at once, and must be
+ * removed when self-preservation ends.
+ */
 final class RegistryWorkload implements Workload<KvResult> {
     private static final long CHECK_INTERVAL = 100 * MILLIS;
 
@@ -65,7 +68,10 @@ final class RegistryWorkload implements Workload<KvResult> {
         checkDeadlines();
     }
 
-    /** The operator and the Consul clients rely on what is only promised at level 2, so they start then. */
+    /**
+     * Raises the feature level to 2, and then starts the operator and the Consul clients, which rely on that level's
+     * guarantees.
+     */
     private void raiseFeatureLevel() {
         if (run.hasAtomicWrites()) {
             operate();
@@ -141,7 +147,7 @@ final class RegistryWorkload implements Workload<KvResult> {
                 == ((ObservedStore) other).real().store().hash();
     }
 
-    /** Everything is checked as it happens. */
+    /** Does nothing, because all rules are checked during the run. */
     @Override
     public void checkAtEnd() {}
 

@@ -7,7 +7,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.raft.spi.Worker;
 import java.util.Locale;
 
-/** What all clients of one run share: time, random numbers, and where violations are reported. */
+/** The context that all clients of one run share: virtual time, random numbers and violation reporting. */
 final class Run {
     static final long MILLIS = 1_000_000;
     static final long SECONDS = 1_000 * MILLIS;
@@ -66,12 +66,15 @@ final class Run {
         atomicWritesSince = Math.min(atomicWritesSince, now());
     }
 
-    /** How long a duration is at least when a member measures it, with its clock and in whole milliseconds. */
+    /**
+     * Returns the shortest virtual time that a member can measure as {@code duration}, given clock drift and rounding
+     * to milliseconds.
+     */
     long atLeast(long duration) {
         return (long) (duration / (1 + maxDrift)) - 2 * MILLIS;
     }
 
-    /** How long a duration is at most when a member measures it. */
+    /** Returns the longest virtual time that a member can measure as {@code duration}, given clock drift. */
     long atMost(long duration) {
         return (long) (duration / (1 - maxDrift));
     }

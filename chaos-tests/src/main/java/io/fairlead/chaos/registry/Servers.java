@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the store of each process that starts, and starts a server on it. */
 final class Servers implements AutoCloseable {
-    /** In the other runs the stores lose nothing in a crash, which is cheaper. */
+    /**
+     * The fraction of runs in which a crash loses unflushed store data. The other runs lose nothing, which is faster to
+     * simulate.
+     */
     private static final double LOSES_UNFLUSHED = 0.15;
 
     private final StoreFiles files = new StoreFiles();
@@ -29,13 +32,13 @@ final class Servers implements AutoCloseable {
                 : StoreFiles.Loss.NOTHING;
     }
 
-    /** To be called before the first member starts. */
+    /** Sets the run's context and instance tracker. Must be called before the first member starts. */
     void attach(Run begun, Fleet observer) {
         run = begun;
         fleet = observer;
     }
 
-    /** The state machine of a member that starts. Its server follows once the Raft group is open. */
+    /** Opens the state machine of a starting member, and schedules its server to start once the Raft group is open. */
     ObservedStore restart(long id) {
         Run begun = requireNonNull(run);
         Fleet observer = requireNonNull(fleet);

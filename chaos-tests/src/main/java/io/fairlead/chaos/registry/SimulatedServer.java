@@ -163,7 +163,7 @@ final class SimulatedServer {
         return routes;
     }
 
-    /** Runs the request handlers. It pauses with its process. */
+    /** Returns the worker that runs the request handlers. It pauses when its process pauses. */
     Worker eventLoop() {
         return eventLoop;
     }

@@ -7,12 +7,15 @@ import io.fairlead.chaos.faults.Fault;
 import io.fairlead.raft.core.RaftServer;
 import java.util.List;
 
-/** Knows since when the cluster has had one ready leader and no fault, and derives the deadlines for failure detection from that. */
+/**
+ * Tracks how long the cluster has had one ready leader and no fault, and derives the failure detection deadlines from
+ * that.
+ */
 final class Stability {
-    /** What the registry may take in addition to a time to live. */
+    /** The time that failure detection may take in addition to the TTL. */
     private static final long SLACK = 2 * SECONDS;
 
-    /** The nemesis restarts a member that was asked to stop this much later than the fault's duration says. */
+    /** The time that is added to a fault's duration before a gracefully stopped member is restarted. */
     private static final long STOP_TIME = 3 * SECONDS;
 
     private final Run run;
@@ -25,7 +28,7 @@ final class Stability {
         this.faults = faults;
     }
 
-    /** To be called several times per election timeout. */
+    /** Samples the leader and the active faults. Must be called several times per election timeout. */
     void update() {
         long now = run.now();
         long present = run.cluster()
@@ -45,7 +48,10 @@ final class Stability {
         }
     }
 
-    /** Wall clocks are no excuse for anything, and a leader transfer is one only if the term changes. */
+    /**
+     * Returns the time until which a fault may delay failure detection. Clock faults must not delay it, and a
+     * leadership transfer may only if the term changes.
+     */
     private static long disturbsUntil(Fault fault) {
         return switch (fault.kind()) {
             case CLOCK_STEP, CLOCK_DRIFT, SNAPSHOT -> 0;
@@ -55,12 +61,15 @@ final class Stability {
         };
     }
 
-    /** When the last disturbance ended. */
+    /** Returns the time since which the cluster has been stable. */
     long since() {
         return since;
     }
 
-    /** When a timeout that began at {@code start} must have taken effect. A new leader may begin it again. */
+    /**
+     * Returns the time by which a timeout that began at {@code start} must have taken effect. A new leader may restart
+     * the timeout.
+     */
     long deadline(long start, long timeout) {
         long grace = run.cluster().config().electionTimeout().toNanos() * 9 / 8;
         return Math.max(start + run.atMost(timeout), since + run.atMost(timeout + grace)) + SLACK;

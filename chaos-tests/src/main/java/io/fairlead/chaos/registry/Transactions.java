@@ -5,7 +5,7 @@ import static io.fairlead.chaos.registry.Run.SECONDS;
 
 import io.fairlead.chaos.sim.Randomness;
 
-/** Sends Consul transactions that exclude each other, and others whose writes a member that lags could take for no change. */
+/** Sends pairs of mutually exclusive Consul transactions, and writes that a lagging member could mistake for no-ops. */
 final class Transactions {
     private final Clients clients;
     private final Run run;
@@ -23,7 +23,7 @@ final class Transactions {
         return new Request("PUT", "/v1/txn", "[" + String.join(",", steps) + "]");
     }
 
-    /** {@code more} is further fields, each after a comma. */
+    /** Returns the JSON of one transaction operation. Each additional field must be preceded by a comma. */
     static String step(String verb, String key, String more) {
         return "{'KV':{'Verb':'" + verb + "','Key':'" + key + "'" + more + "}}";
     }
@@ -52,7 +52,7 @@ final class Transactions {
         run.step(random.exponential(2.0 * SECONDS), this::race);
     }
 
-    /** A transaction that was reported as refused must not have written either. */
+    /** Checks that at most one of two mutually exclusive transactions has written, whatever their responses were. */
     private void checkOneKeyWritten(int round) {
         clients.calls().send(new Request("GET", "/v1/kv/race/" + round + "/?keys&consistent"), response -> {
             if (response.isOk() && response.json().size() > 1) {
@@ -61,14 +61,14 @@ final class Transactions {
         });
     }
 
-    /** The only writer of a key sets it to one of two values, and reads it back. */
+    /** Sets a key that has no other writer to one of two values, and checks that a read returns that value. */
     private void write() {
         String key = "register/" + register;
         int value = random.between(1, 2);
         Request request = of(step("set", key, ",'Flags':" + value), step("set", "counter", ",'Flags':" + ++rounds));
         clients.calls().send(request, written -> {
             if (!written.isOk()) {
-                register++; // The write may still take effect.
+                register++; // Switch to a new key, because the failed write may still take effect.
                 writeLater();
                 return;
             }

@@ -10,9 +10,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** A state machine with sessions, whose whole state is shown to the judge now and then. */
+/** Wraps a state machine with sessions, and periodically passes its whole state to the checker. */
 final class JudgedSessions extends ForwardingMachine<SessionMachine<Long>, Answer<Long>> {
-    private static final long LOOKED_AT = 4; // Most of the time goes into this.
+    // Check only every fourth index, because serializing the state dominates the run time.
+    private static final long LOOKED_AT = 4;
 
     private final long member;
     private final SessionJudge judge;
@@ -23,7 +24,7 @@ final class JudgedSessions extends ForwardingMachine<SessionMachine<Long>, Answe
         this.judge = judge;
     }
 
-    /** Tally and table, as a snapshot would have them. */
+    /** Returns the counter and the session table, serialized as in a snapshot. */
     byte[] state() {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         try (Snapshot snapshot = snapshot()) {

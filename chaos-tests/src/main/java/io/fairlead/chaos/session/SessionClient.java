@@ -17,9 +17,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that outlives the members it talks to: it remembers its session's number, the first sequence number without an
- * answer, and the commands from there on, and goes on with them elsewhere. Now and then it moves for no reason, falls
- * silent for longer than its session lives, or begins another one.
+ * A session client that survives the crash of its member. It keeps its session ID and its commands from the first
+ * unanswered one, and resumes them on another member. At random it also switches members, stays idle beyond the session
+ * timeout, or opens a new session.
  *
  * <p><b>Threads:</b> one.
  */
@@ -41,16 +41,19 @@ final class SessionClient {
     private boolean opening;
     private long session;
     private long firstUnanswered;
-    /** Serial numbers of the commands by their sequence numbers, from the first one without an answer on. */
+    /** The session's commands by sequence number, starting at the first one without a response. */
     private TreeMap<Long, Command> commands = new TreeMap<>();
 
-    /** A command that has a sequence number. */
+    /** The client's record of one command in its session. */
     private static final class Command {
         private final long serial;
         private boolean isOver;
         private boolean isRefused;
 
-        /** The member that refused the command before it with this number may have told the group that the number is done. */
+        /**
+         * Whether this command reuses the sequence number of a rejected one. The group may already consider that number
+         * completed.
+         */
         private final boolean isSubstitute;
 
         Command(long serial, boolean isSubstitute) {
@@ -59,7 +62,9 @@ final class SessionClient {
         }
     }
 
-    /** A session through one life of one member; once it is left, nothing that it says is heard. */
+    /**
+     * A session's connection to one process run of a member. Its responses are ignored after the client disconnects.
+     */
     private record Connection(Door door, Session<Long> session) {}
 
     SessionClient(SessionClients clients, long number) {
@@ -67,7 +72,7 @@ final class SessionClient {
         this.random = Randomness.of(clients.cluster().seed(), "session client", number);
     }
 
-    /** Commands that must still come to an end. */
+    /** Returns the number of commands that have not completed. */
     int unanswered() {
         return (int)
                 commands.values().stream().filter(command -> !command.isOver).count();
@@ -78,7 +83,10 @@ final class SessionClient {
         later(random.exponential((double) (clients.isRunning() ? mean : Math.min(mean, LAST_THOUGHT))));
     }
 
-    /** Nothing new is called. Who thinks for long comes back for what is under way while it is still waited for. */
+    /**
+     * Wakes a client with long pauses when the workload stops, so that it completes its pending commands before the
+     * liveness check times out.
+     */
     void hurry() {
         if (clients.load().meanThinkTime() > LAST_THOUGHT && unanswered() > 0) {
             think();
@@ -92,7 +100,7 @@ final class SessionClient {
     private void act() {
         Connection current = connection;
         if (current != null && !current.door().isOpen()) {
-            connection = null; // The member died, and everything it knew of us.
+            connection = null; // The member has crashed and lost the connection's state.
         } else if (current != null) {
             remember(current);
         }
@@ -109,13 +117,15 @@ final class SessionClient {
         }
     }
 
-    /** What the client would have on paper, if everything else were lost. */
+    /**
+     * Saves the first unanswered sequence number, which is needed to resume the session, and discards earlier commands.
+     */
     private void remember(Connection current) {
         firstUnanswered = current.session().firstUnanswered();
         commands.headMap(firstUnanswered).clear();
     }
 
-    /** No new commands: what is under way comes to its end. */
+    /** Completes the pending commands, reconnecting if necessary, without sending new ones. */
     private void finish() {
         if (unanswered() > 0) {
             if (connection == null) {
@@ -183,7 +193,10 @@ final class SessionClient {
         });
     }
 
-    /** A command without effect leaves its number to another one; whatever may have one is proposed again as it is. */
+    /**
+     * Returns the command to send after reconnecting. A rejected command is replaced with a new one, while a command
+     * that may have taken effect is retried unchanged.
+     */
     private Command nextAttempt(Command command) {
         return command.isRefused ? new Command(clients.newSerial(), true) : command;
     }
@@ -215,7 +228,8 @@ final class SessionClient {
 
     private void propose(Connection current, Command command) {
         BiConsumer<@Nullable Long, @Nullable Throwable> end = (result, failure) -> {
-            if (current.door().isOpen() && connection == current) { // Nobody hears what a dead process says.
+            // Ignore responses from a crashed process or an old connection.
+            if (current.door().isOpen() && connection == current) {
                 ended(current, command, result, failure);
             }
         };
@@ -237,7 +251,7 @@ final class SessionClient {
         }
         clients.cluster().trace().add(member, "refuses #" + command.serial + " of " + current.session() + ":", why);
         if (why instanceof GroupStoppedException) {
-            return; // It goes on elsewhere.
+            return; // The command will be retried on another member.
         }
         if (!command.isOver
                 && !command.isSubstitute

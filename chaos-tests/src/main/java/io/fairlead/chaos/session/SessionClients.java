@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients with sessions: each has several commands under way, and outlives the members that it talks to.
+ * Simulated clients with sessions. Each has several commands in flight, and survives the crash of its member.
  *
  * <p><b>Threads:</b> one.
  */
@@ -50,7 +50,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
     private long unknown;
     private long expired;
 
-    /** Sessions on top of one life of one member. */
+    /** The session API of one process run of a member. */
     record Door(SimMember<Answer<Long>> member, int life, SessionGroup<Long> group) {
         boolean isOpen() {
             return member.life() == life && member.group() != null;
@@ -73,9 +73,9 @@ public final class SessionClients implements Workload<Answer<Long>> {
     }
 
     /**
-     * What a run of sessions is about.
+     * Creates the state machines and clients of a session simulation.
      *
-     * @param mayLoseDisks whether disks are replaced, so that state machines had better not live in files
+     * @param mayLoseDisks whether the run injects data loss; if so, the state machines are not persistent
      */
     public static Subject<Answer<Long>> subject(long seed, MapClients.Load load, boolean mayLoseDisks) {
         SessionJudge judge = new SessionJudge();
@@ -127,7 +127,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
         return config;
     }
 
-    /** How much more often than not a client does something else than propose; 1 is often. */
+    /** Returns the factor, at most 1, that scales how often a client closes, abandons, pauses or moves its session. */
     double restlessness() {
         return restlessness;
     }
@@ -156,7 +156,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
         expired++;
     }
 
-    /** Sessions on a member that is up, drawn at random. */
+    /** Returns the session API of a random running member, if any is running. */
     Optional<Door> anyDoor(Randomness choice) {
         List<SimMember<Answer<Long>>> up = new ArrayList<>();
         cluster.members().values().stream()
@@ -187,7 +187,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
         return otherCalls + clients.stream().mapToInt(SessionClient::unanswered).sum();
     }
 
-    /** A client may sleep, and then try for all its patience through a member that has never joined. */
+    /** Returns the longest time that a client may sleep and then retry through a member that never joined the group. */
     @Override
     public long ownPatience() {
         return SessionClient.LONGEST_SLEEP_TIMEOUTS * config.timeout().toNanos()
@@ -224,7 +224,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
                 && Arrays.equals(first.state(), second.state());
     }
 
-    /** All that can be wrong was noticed when it happened. */
+    /** Does nothing, because all rules are checked during the run. */
     @Override
     public void checkAtEnd() {}
 

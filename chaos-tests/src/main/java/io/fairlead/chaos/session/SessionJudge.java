@@ -11,13 +11,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which commands took effect, where in the log and with which answer, and compares what clients are told with it.
- * A violation stops the run.
+ * Records the log index and result of every executed command, and checks the clients' responses against them. A
+ * violation stops the run.
  *
  * <p><b>Threads:</b> one.
  */
 final class SessionJudge {
-    /** Where a command took effect, and what it answered. */
+    /** The log index at which a command took effect, and its result. */
     private record Effect(long index, long answer) {}
 
     private final Map<Long, Effect> effects = new HashMap<>();
@@ -29,7 +29,10 @@ final class SessionJudge {
         cluster = watched;
     }
 
-    /** A member's state machine executed a command; others do so at the same place, again after a restart. */
+    /**
+     * Records the execution of a command. Every other execution, on another member or after a restart, must have the
+     * same index and result.
+     */
     void executed(long member, long serial, long index, long answer) {
         Effect effect = new Effect(index, answer);
         Effect known = effects.putIfAbsent(serial, effect);
@@ -42,7 +45,7 @@ final class SessionJudge {
         }
     }
 
-    /** A client was given a result. */
+    /** Checks that a client received the result of the command's execution. */
     void answered(long member, long serial, long answer) {
         Effect effect = effects.get(serial);
         if (effect == null || effect.answer() != answer) {
@@ -50,7 +53,7 @@ final class SessionJudge {
         }
     }
 
-    /** A client was told that a command has no effect. */
+    /** Records that a command was rejected, and checks that it has had no effect. */
     void refused(long member, long serial) {
         withoutEffect.add(serial);
         Effect effect = effects.get(serial);
@@ -59,7 +62,7 @@ final class SessionJudge {
         }
     }
 
-    /** A member has applied everything up to {@code index}; this is its whole state. */
+    /** Checks that all members have the same state after applying the log up to {@code index}. */
     void applied(long member, long index, byte[] state) {
         int digest = Arrays.hashCode(state);
         Integer other = states.putIfAbsent(index, digest);

@@ -6,15 +6,15 @@ import io.fairlead.chaos.SimulationResult;
 
 /** Runs scenarios with clients that have sessions. <b>Threads:</b> any. */
 public final class SessionSimulation {
-    /** What {@code chaos simulate} is told to do this. */
+    /** The option of {@code chaos simulate} that selects this simulation. */
     public static final String OPTION = " --store sessions";
 
     private SessionSimulation() {}
 
     /**
-     * Runs a scenario; {@code echo} prints everything that happens. Ids of what can be found beside Raft's: I15 a command
-     * took effect twice, or though it was refused; I16 two tables differ; X3 an outcome is not true; X5 a copy was answered
-     * otherwise than the first; X6 an answer was given up that the client did not have.
+     * Runs a scenario; {@code echo} prints every event. In addition to Raft's invariants, it reports these failures:
+     * I15, a command took effect twice or after it was rejected; I16, two session tables differ; X3, a reported outcome
+     * is false; X5, a retry got a different result; X6, a result was discarded before the client received it.
      */
     public static SimulationResult run(Scenario scenario, boolean echo) {
         boolean mayLoseDisks =

@@ -10,8 +10,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Counts commands and answers how many there were, so that no two executions have the same answer. A command is a serial
- * number.
+ * A state machine that counts commands and returns the count, so that no two executions have the same result. Each
+ * command consists of a serial number.
  */
 class Tally implements StateMachine<Long> {
     private final long member;

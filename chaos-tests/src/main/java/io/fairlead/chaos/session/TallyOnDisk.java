@@ -12,11 +12,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A tally that keeps itself, and the sessions, in files: some of its batches are on disk at once, others are not yet. */
+/**
+ * A counter that persists its state and the session table. It flushes after random batches, so its files lag behind the
+ * log.
+ */
 final class TallyOnDisk extends Tally implements KeepsSessions<Long> {
     private static final double FLUSHES = 0.2;
 
-    /** What survives a crash: always the state after some batch. */
+    /** The state that survives a crash. It is always the state at the end of a batch. */
     static final class Files {
         private Map<Long, Map<Long, byte[]>> rows = new TreeMap<>();
         private long count;
@@ -29,7 +32,7 @@ final class TallyOnDisk extends Tally implements KeepsSessions<Long> {
     private Map<Long, Map<Long, byte[]>> rows;
     private long index;
 
-    /** Begins another life of a member. */
+    /** Creates the state machine of a starting member from its persisted state. */
     TallyOnDisk(long member, SessionJudge judge, Files files, Randomness random) {
         super(member, judge);
         this.files = files;

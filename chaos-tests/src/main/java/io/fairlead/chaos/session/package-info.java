@@ -1,6 +1,6 @@
 /**
- * Sessions under the simulator: clients that retry, move from member to member, fall silent and come back, and a judge
- * who knows every command that took effect.
+ * Simulates client sessions. Clients retry, move between members and go idle, while a checker records every command
+ * that takes effect.
  */
 @NullMarked
 package io.fairlead.chaos.session;

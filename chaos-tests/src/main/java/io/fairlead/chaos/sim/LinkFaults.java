@@ -3,12 +3,12 @@ package io.fairlead.chaos.sim;
 import io.fairlead.raft.message.RaftMessage;
 import org.jspecify.annotations.Nullable;
 
-/** How one direction between two members behaves. Times in nanoseconds. */
+/** The delays and faults of one direction of a network link. Times are in nanoseconds. */
 public final class LinkFaults {
-    /** The shortest time a message takes. */
+    /** The minimum delay of a message. */
     public long minDelay = 50_000;
 
-    /** The mean of what comes on top, exponentially distributed. */
+    /** The mean of the exponentially distributed delay that is added to the minimum. */
     public double meanExtraDelay = 100_000;
 
     /** Chance that a message is lost. */
@@ -17,33 +17,33 @@ public final class LinkFaults {
     /** Chance that a message arrives twice. */
     public double duplicate;
 
-    /** The second copy comes up to this much later. */
+    /** The maximum delay between a message and its duplicate. */
     public long duplicateSpread = 1_000_000;
 
-    /** Chance that a message is kept and delivered once more much later, when terms have changed. */
+    /** The probability that a message is delivered again seconds later, when the term may have changed. */
     public double replayLate;
 
-    /** Messages under way before others are dropped at random; 0 for no limit. */
+    /** The number of in-flight messages at which further ones are dropped at random; 0 for no limit. */
     public int capacity;
 
-    /** Nothing passes. */
+    /** Whether the link drops all messages. */
     public boolean blocked;
 
-    /** Everything is held until then, and passes in order. */
+    /** The virtual time until which the link holds back all messages. */
     public long cloggedUntil;
 
-    /** The only kind of message that is dropped, if not null. */
+    /** A message type that the link always drops, or null. */
     public @Nullable Class<? extends RaftMessage> droppedKind;
 
     int underWay;
     int connection;
 
-    /** The connection breaks: what is under way is lost, the last frame half sent. */
+    /** Resets the connection, which drops all messages in flight. */
     public void reset() {
         connection++;
     }
 
-    /** Takes all faults away; delays stay. */
+    /** Removes all faults of the link, except for its delays. */
     public void heal() {
         loss = 0;
         duplicate = 0;

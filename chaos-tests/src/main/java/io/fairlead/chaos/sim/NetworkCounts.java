@@ -1,6 +1,6 @@
 package io.fairlead.chaos.sim;
 
-/** What happened to messages. */
+/** Counters of the messages that the simulated network has sent, delivered, dropped and duplicated. */
 public final class NetworkCounts {
     long sent;
     long delivered;
@@ -9,32 +9,32 @@ public final class NetworkCounts {
     long duplicated;
     long replayed;
 
-    /** Messages handed to the network. */
+    /** Returns the number of messages passed to the network. */
     public long sent() {
         return sent;
     }
 
-    /** Messages that arrived, copies included. */
+    /** Returns the number of delivered messages, including duplicates. */
     public long delivered() {
         return delivered;
     }
 
-    /** Messages that were dropped at random. */
+    /** Returns the number of messages dropped by link faults. */
     public long lost() {
         return lost;
     }
 
-    /** Messages that met a partition or a dead receiver. */
+    /** Returns the number of messages dropped because of a partition or a receiver that was down. */
     public long cut() {
         return cut;
     }
 
-    /** Second copies. */
+    /** Returns the number of duplicated messages. */
     public long duplicated() {
         return duplicated;
     }
 
-    /** Messages that came again much later. */
+    /** Returns the number of messages delivered again after a long delay. */
     public long replayed() {
         return replayed;
     }

@@ -3,8 +3,8 @@ package io.fairlead.chaos.sim;
 import java.util.List;
 
 /**
- * The simulator's random numbers: xoshiro256**, seeded by splitmix64. Specified to the bit, so that a seed means the
- * same on every JVM. Every concern draws from a stream of its own: leaving one fault out does not shift the others.
+ * The simulator's random number generator: xoshiro256**, seeded by splitmix64. A seed gives the same numbers on every
+ * JVM. Each purpose has its own stream, so removing one fault does not change the others.
  *
  * <p><b>Threads:</b> one.
  */
@@ -25,10 +25,10 @@ public final class Randomness {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     /**
-     * Takes one step of splitmix64's output function: also a good mixer for hashes.
+     * Applies the output function of splitmix64, which is also a good hash mixer.
      *
      * @param z any number
-     * @return the number it is mapped to, one to one
+     * @return the mixed value; different inputs give different values
      */
     public static long splitMix(long z) {
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -37,21 +37,21 @@ public final class Randomness {
     }
 
     /**
-     * {@return the stream that {@code seed} has for a concern, such as {@code "network"}}
+     * {@return the random stream of a seed for one purpose, such as {@code "network"}}
      *
-     * @param seed the run's
-     * @param concern what is drawn for; streams of different concerns have nothing to do with each other
+     * @param seed the seed of the run
+     * @param concern the name of the purpose; streams with different names are independent
      */
     public static Randomness of(long seed, String concern) {
         return of(seed, concern, 0);
     }
 
     /**
-     * {@return the stream that {@code seed} has for a concern of one entity, such as the disk of member 3}
+     * {@return the random stream of a seed for one purpose and entity, such as the disk of member 3}
      *
-     * @param seed the run's
-     * @param concern what is drawn for
-     * @param entity whom it is drawn for
+     * @param seed the seed of the run
+     * @param concern the name of the purpose
+     * @param entity the ID of the entity
      */
     public static Randomness of(long seed, String concern, long entity) {
         long stream = splitMix(seed + GOLDEN);
@@ -144,20 +144,20 @@ public final class Randomness {
     }
 
     /**
-     * {@return one of these, all alike}
+     * {@return an element chosen uniformly at random}
      *
-     * @param <T> what is chosen among
-     * @param choices one or more
+     * @param <T> the element type
+     * @param choices a list that is not empty
      */
     public <T> T pick(List<? extends T> choices) {
         return choices.get((int) below(choices.size()));
     }
 
     /**
-     * Reorders a list at random, in place.
+     * Shuffles a list in place.
      *
-     * @param <T> what it consists of
-     * @param list to be reordered
+     * @param <T> the element type
+     * @param list the list to shuffle
      */
     public <T> void shuffle(List<T> list) {
         for (int i = list.size() - 1; i > 0; i--) {

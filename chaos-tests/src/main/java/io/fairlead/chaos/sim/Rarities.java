@@ -1,17 +1,16 @@
 package io.fairlead.chaos.sim;
 
 /**
- * Some runs have what the others have not: logs that are cut short, so that snapshots travel, and large snapshots; maps
- * that their members keep on disk; clients in haste, with questions, and such as leave reading to the group; changes of
- * the membership that must be refused. The others mean what they always meant, so that a seed that has found something
- * goes on finding it.
+ * Selects the runs that add rare conditions: short log retention, large snapshots, persistent state machines, requests
+ * from within callbacks, requests to the leader, reads executed by the group, and invalid membership changes. The other
+ * runs are unaffected, so their seeds keep reproducing known bugs.
  */
 public final class Rarities {
     private static final double RUNS = 0.4;
 
     private Rarities() {}
 
-    /** Tells if the run of this seed is one of them. */
+    /** Returns whether the run of a seed includes the rare conditions. */
     public static boolean has(long seed) {
         return Randomness.of(seed, "travel").chance(RUNS);
     }

@@ -9,13 +9,13 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time: a queue of events, taken in the order of their times, and among equal times in an order that the seed
- * chooses. The running hash over all events tells whether two runs were the same.
+ * An event queue that drives virtual time. Events run in time order, and the seed breaks ties. A running hash of all
+ * events shows whether two runs were identical.
  *
  * <p><b>Threads:</b> one.
  */
 public final class Scheduler {
-    /** Time is cut in slots of 2^22 ns, some 4 ms; the next 2^11 of them, some 9 s, have a place of their own. */
+    /** Each slot of the timing wheel covers 2^22 ns (about 4 ms). Its 2^11 slots cover about 9 s. */
     private static final int SLOT_BITS = 22;
 
     private static final int SLOTS = 1 << 11;
@@ -23,16 +23,16 @@ public final class Scheduler {
     private final Randomness ties;
     private final List<Runnable> observers = new ArrayList<>();
     private final ArrayDeque<Event> soon = new ArrayDeque<>();
-    /** What comes before {@link #sortedUntil}, as a heap. */
+    /** A binary heap of the events that are due before {@link #sortedUntil}. */
     private Event[] heap = new Event[256];
 
     private int size;
     private long sortedUntil = 1L << SLOT_BITS;
-    /** What comes later, slot by slot: mostly timeouts, which would make every way through the heap longer. */
+    /** A timing wheel for later events. Most are timeouts, which would slow down every heap operation. */
     private final @Nullable Event[] later = new Event[SLOTS];
 
     private int laterSize;
-    /** What comes so late that it has no slot yet, of which there is little. */
+    /** The few events that are too far in the future for the timing wheel. */
     private final PriorityQueue<Event> late = new PriorityQueue<>();
 
     private long now;
@@ -40,7 +40,9 @@ public final class Scheduler {
     private long executed;
     private long hash = 0x5EEDL;
 
-    /** One thing that may happen, once at a time. Cancelling leaves it in the queue, without effect. */
+    /**
+     * An event that can be in the queue at most once at a time. A cancelled event stays in the queue and is skipped.
+     */
     public abstract static class Event implements Worker.Timer, Comparable<Event> {
         private final long label;
         private long time;
@@ -49,12 +51,16 @@ public final class Scheduler {
         private boolean cancelled;
         private @Nullable Event nextInSlot;
 
-        /** @param label what kind of event of whom, for the hash */
+        /**
+         * Creates an event.
+         *
+         * @param label identifies the event's type and member in the hash of the run
+         */
         protected Event(long label) {
             this.label = label;
         }
 
-        /** The time has come. */
+        /** Called when the event is due. */
         protected abstract void happen();
 
         private boolean before(Event other) {
@@ -74,7 +80,7 @@ public final class Scheduler {
             cancelled = true;
         }
 
-        /** Tells if it was cancelled, before or after its time. */
+        /** Returns whether the event was cancelled, even if that happened after it was due. */
         protected final boolean isCancelled() {
             return cancelled;
         }
@@ -94,40 +100,40 @@ public final class Scheduler {
         }
     }
 
-    /** An empty queue at time 0. */
+    /** Creates an empty scheduler at time 0. */
     public Scheduler(long seed) {
         ties = Randomness.of(seed, "ties");
     }
 
-    /** Nanoseconds of virtual time since the simulation began. */
+    /** Returns the virtual time since the start of the simulation, in nanoseconds. */
     public long now() {
         return now;
     }
 
-    /** Events that have happened. */
+    /** Returns the number of events executed so far. */
     public long executed() {
         return executed;
     }
 
-    /** A hash over the times and labels of all events so far, and whatever was {@linkplain #note noted}. */
+    /** Returns a hash of the times and labels of all executed events, and of the values passed to {@link #note}. */
     public long hash() {
         return hash;
     }
 
-    /** Mixes something that must be the same in every run of this seed into the hash. */
+    /** Mixes a value into the hash of the run. The value must be the same in every run of this seed. */
     public void note(long fact) {
         hash = Randomness.splitMix(hash ^ fact) + fact;
     }
 
-    /** Called after every event. */
+    /** Registers an observer that is called after every event. */
     public void afterEachEvent(Runnable observer) {
         observers.add(observer);
     }
 
     /**
-     * Lets {@code action} happen at {@code time}, or now if that is over.
+     * Schedules an action at {@code time}, or now if that time has passed.
      *
-     * @param label what kind of event of whom, for the hash
+     * @param label identifies the event's type and member in the hash of the run
      */
     public Worker.Timer at(long time, long label, Runnable action) {
         Event event = new Action(label, action);
@@ -135,7 +141,7 @@ public final class Scheduler {
         return event;
     }
 
-    /** Lets {@code event}, which is not in the queue, happen at {@code time}, or now if that is over. */
+    /** Schedules an event at {@code time}, or now if that time has passed. The event must not be queued already. */
     public void at(long time, Event event) {
         event.time = Math.max(time, now);
         event.tieBreak = ties.next();
@@ -147,12 +153,12 @@ public final class Scheduler {
         }
     }
 
-    /** Lets {@code action} happen after {@code delay} nanoseconds. */
+    /** Schedules an action after {@code delay} nanoseconds. */
     public Worker.Timer after(long delay, long label, Runnable action) {
         return at(now + Math.max(0, delay), label, action);
     }
 
-    /** Lets {@code event}, which is not in the queue, be the next of all, at this very moment. */
+    /** Schedules an event at the current time, ahead of all timed events. The event must not be queued already. */
     public void soon(Event event) {
         event.time = now;
         event.tieBreak = 0;
@@ -160,7 +166,7 @@ public final class Scheduler {
         soon.addLast(event);
     }
 
-    /** Lets the next event happen; false if there is none up to {@code limit}. */
+    /** Executes the next event. Returns false if none is due by {@code limit}. */
     public boolean step(long limit) {
         Event event = soon.pollFirst();
         while (event == null && (size > 0 || sortNextSlot(limit)) && heap[0].time <= limit) {
@@ -182,13 +188,13 @@ public final class Scheduler {
         return true;
     }
 
-    /** Lets everything up to {@code time} happen. */
+    /** Executes all events that are due by {@code time}, and advances the clock to that time. */
     public void runUntil(long time) {
         while (step(time)) {}
         now = Math.max(now, time);
     }
 
-    /** Events that wait, cancelled ones included. */
+    /** Returns the number of queued events, including cancelled ones. */
     public int queued() {
         return size + laterSize + late.size();
     }
@@ -208,7 +214,10 @@ public final class Scheduler {
         return (int) (time >>> SLOT_BITS) & (SLOTS - 1);
     }
 
-    /** The heap is empty: takes the next slot that has something into it, if that begins by {@code limit}. */
+    /**
+     * Refills the empty heap from the next occupied slot of the timing wheel. Returns false if no such slot starts by
+     * {@code limit}.
+     */
     private boolean sortNextSlot(long limit) {
         while (sortedUntil <= limit && laterSize + late.size() > 0) {
             int slot = slotOf(sortedUntil);

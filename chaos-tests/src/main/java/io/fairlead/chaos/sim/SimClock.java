@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A member's own time: runs at a rate of its own from an origin of its own, and its wall clock may jump.
+ * A member's local clock. It has its own rate and origin, and its wall-clock time may jump.
  *
  * <p><b>Threads:</b> one.
  */
@@ -19,11 +19,11 @@ public final class SimClock implements Clock {
     private double rate;
 
     /**
-     * A clock that runs beside virtual time.
+     * Creates a clock that is derived from virtual time.
      *
-     * @param tasks know the time
-     * @param origin what the clock shows at virtual time 0
-     * @param rate nanoseconds of its own per virtual one
+     * @param tasks the source of virtual time
+     * @param origin the clock's reading at virtual time 0
+     * @param rate local nanoseconds per virtual nanosecond
      */
     public SimClock(SimTasks tasks, long origin, double rate) {
         this.tasks = tasks;
@@ -45,12 +45,12 @@ public final class SimClock implements Clock {
         return ownBase + (long) ((virtual - rateBase) * rate);
     }
 
-    /** How much virtual time passes while this clock shows {@code ownNanos} more. */
+    /** Converts a duration on this clock to virtual time. */
     public long toVirtual(long ownNanos) {
         return (long) Math.ceil(ownNanos / rate);
     }
 
-    /** Runs at another rate from now on; never goes back. */
+    /** Changes the clock's rate from now on, without changing its current reading. */
     public void setRate(double newRate) {
         long now = tasks.now();
         ownBase = own(now);

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names on a simulated disk: which files they stand for now, and which for after a crash. A change of a name is
- * durable when its directory is synced; of those that are not, a crash keeps the first few.
+ * The directory entries of a simulated disk, both current and durable. A change becomes durable when its directory is
+ * synced. A crash keeps a random prefix of the unsynced changes.
  *
  * <p><b>Threads:</b> one.
  */
@@ -21,7 +21,10 @@ final class SimDirectoryTree {
     private final TreeSet<String> directories = new TreeSet<>();
     private final List<Change> pending = new ArrayList<>();
 
-    /** A name that now stands for a file, or for none; and, for a rename, the name that no longer does. */
+    /**
+     * A change of a directory entry. {@code file} is null for a deletion, and {@code former} is the old path of a
+     * rename.
+     */
     private record Change(
             String directory,
             String name,
@@ -37,7 +40,7 @@ final class SimDirectoryTree {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** The files there are now, by their paths. */
+    /** Returns the current files by path. */
     SortedMap<String, SimFile> files() {
         return Collections.unmodifiableSortedMap(names);
     }
@@ -73,7 +76,9 @@ final class SimDirectoryTree {
         change(new Change(directoryOf(to), to, file, from));
     }
 
-    /** A directory is gone at once and for good: nothing depends on it. */
+    /**
+     * Deletes a file or directory. Deleting a directory is durable immediately, because no code depends on when it is.
+     */
     void delete(String path) {
         if (names.containsKey(path)) {
             change(new Change(directoryOf(path), path, null, null));
@@ -119,7 +124,9 @@ final class SimDirectoryTree {
         pending.addAll(later);
     }
 
-    /** The power goes: names are what was durable, and what the disk happened to have made so. */
+    /**
+     * Simulates a power loss, which keeps the durable directory entries and a random prefix of the unsynced changes.
+     */
     void crash(Randomness random) {
         int kept = (int) random.below(pending.size() + 1L);
         pending.subList(0, kept).forEach(change -> apply(change, durableNames));
@@ -128,7 +135,7 @@ final class SimDirectoryTree {
         names.putAll(durableNames);
     }
 
-    /** A file vanishes, its name and all. */
+    /** Removes a file permanently, to simulate data loss. */
     void lose(String path) {
         names.remove(path);
         durableNames.remove(path);

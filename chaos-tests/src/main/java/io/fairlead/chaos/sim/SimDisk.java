@@ -12,33 +12,33 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of one member, in memory. It survives the member's lives; what was not synced when a life ends is kept, lost
- * or torn, write by write. Names that were not synced with their directory come back or vanish.
+ * The in-memory disk of one member, which survives restarts. In a crash, each unsynced write is kept, lost or torn, and
+ * unsynced directory changes may be undone.
  *
  * <p><b>Threads:</b> one.
  */
 public final class SimDisk {
-    /** What a member does to its disk. */
+    /** The types of disk operation. */
     public enum Operation {
-        /** Bytes are read. */
+        /** Reads file content or metadata. */
         READ,
-        /** Bytes are written. */
+        /** Writes file content. */
         WRITE,
-        /** Content is made durable. */
+        /** Makes a file's content durable. */
         SYNC,
-        /** Names are made durable. */
+        /** Makes a directory's entries durable. */
         SYNC_DIRECTORY,
-        /** A file is created, renamed, deleted or cut. */
+        /** Creates, renames, deletes or truncates a file. */
         CHANGE
     }
 
-    /** Stands before every operation: may fail it, note it, or end the process in its place. */
+    /** Intercepts every disk operation, and may record it, fail it, or crash the process. */
     public interface Hook {
         /** Called before the operation has any effect. */
         void before(Operation operation, String path, int bytes) throws IOException;
     }
 
-    /** Stands for files that are open and have no name any more. */
+    /** The name under which files are reported that are still open after their deletion. */
     public static final String DELETED = "deleted files";
 
     private final Randomness random;
@@ -48,33 +48,33 @@ public final class SimDisk {
     private long misdirectedWrites;
     private long syncs;
 
-    /** An empty disk; {@code random} decides what a crash leaves. */
+    /** Creates an empty disk. {@code random} decides which unsynced writes survive a crash. */
     public SimDisk(Randomness random) {
         this.random = random;
     }
 
-    /** The disk as one life of the member sees it. The life before must be over. */
+    /** Returns the view of the disk for a new process run. The previous run must have ended. */
     public Disk mount(Hook hook) {
         mount = new Mount(hook);
         return mount;
     }
 
-    /** Bytes that fit; writes beyond fail. */
+    /** Sets the capacity in bytes. Writes that would exceed it fail. */
     public void setCapacity(long bytes) {
         capacity = bytes;
     }
 
-    /** Tells if the disk can be full. */
+    /** Returns whether the disk has a limited capacity. */
     public boolean isLimited() {
         return capacity != Long.MAX_VALUE;
     }
 
-    /** How many syncs were done. */
+    /** Returns the number of completed syncs. */
     public long syncs() {
         return syncs;
     }
 
-    /** Bytes in all files. */
+    /** Returns the total size of all files. */
     public long usedBytes() {
         long used = 0;
         for (SimFile file : tree.files().values()) {
@@ -83,7 +83,10 @@ public final class SimDisk {
         return used;
     }
 
-    /** The power goes: whatever was not synced is kept, lost or torn, and nothing of the life before has an effect. */
+    /**
+     * Simulates a power loss. Unsynced writes are kept, lost or torn, and the old process can no longer access the
+     * disk.
+     */
     public void crash() {
         mount = null;
         tree.crash(random);
@@ -91,20 +94,20 @@ public final class SimDisk {
     }
 
     /**
-     * The process ends, the machine goes on: everything that was written stays to be read, even what a failed sync did
-     * not bring to the disk and no later sync of that file will.
+     * Simulates a process exit without a power loss. All written data stays readable, including data of a failed sync
+     * that will never become durable.
      */
     public void processExit() {
         mount = null;
     }
 
-    /** All is gone. */
+    /** Erases all files and directories. */
     public void wipe() {
         mount = null;
         tree.wipe();
     }
 
-    /** Turns one synced bit of a file over. */
+    /** Flips one bit of a file's synced content. */
     public void flipBit(String path, long position, int bit) {
         SimFile file = tree.file(path);
         if (file != null) {
@@ -112,23 +115,23 @@ public final class SimDisk {
         }
     }
 
-    /** A file vanishes, its name and all. */
+    /** Removes a file permanently, to simulate data loss. */
     public void lose(String path) {
         tree.lose(path);
     }
 
-    /** Up to where a file has something else in it than zeros. */
+    /** Returns the length of a file without its trailing zeros. */
     public long writtenBytes(String path) {
         SimFile file = tree.file(path);
         return file == null ? 0 : file.writtenBytes();
     }
 
-    /** Lets the next writes land somewhere else in their files. */
+    /** Makes the given number of following writes go to random offsets of their files. */
     public void misdirect(long writes) {
         misdirectedWrites = writes;
     }
 
-    /** Files that the present life has open, by their present names, and how often; "deleted" for those without one. */
+    /** Returns the number of open handles for each file path. Deleted files are counted under {@link #DELETED}. */
     public Map<String, Integer> openFiles() {
         TreeMap<String, Integer> open = new TreeMap<>();
         if (mount != null) {
@@ -148,14 +151,14 @@ public final class SimDisk {
         return open;
     }
 
-    /** The files there are, and their sizes. */
+    /** Returns the size of each file, by path. */
     public Map<String, Long> files() {
         Map<String, Long> sizes = new TreeMap<>();
         tree.files().forEach((path, file) -> sizes.put(path, file.size()));
         return sizes;
     }
 
-    /** One life's view. */
+    /** The view of the disk for one process run. It rejects operations after that run has ended. */
     private final class Mount implements Disk {
         private final Hook hook;
         private final IdentityHashMap<SimFile, Integer> openFiles = new IdentityHashMap<>();

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a file, as written and as it is on the platter. */
+/** A simulated file, with separate copies of its written content and its durable content. */
 final class SimFile {
     private static final int SECTOR = 512;
     private static final byte[] ZEROS = new byte[4096];
@@ -15,7 +15,9 @@ final class SimFile {
     private final Content durable = new Content();
     private final List<Change> pending = new ArrayList<>();
 
-    /** A write of that many bytes at {@code position}, zeros if there are none; or a cut to that length. */
+    /**
+     * A write of {@code length} bytes at {@code position}, or a truncation to {@code position}. Null bytes mean zeros.
+     */
     private static final class Change {
         final int position;
         final int length;
@@ -30,7 +32,10 @@ final class SimFile {
         }
     }
 
-    /** What is behind {@code bytes}, up to {@code size}, is zero: most of a file is space that nobody has used yet. */
+    /**
+     * The content of a file. Trailing zeros up to {@code size} need not be stored, because most of a file is unused
+     * preallocated space.
+     */
     private static final class Content {
         byte[] bytes = new byte[0];
         int size;
@@ -110,7 +115,7 @@ final class SimFile {
         return length;
     }
 
-    /** Takes what {@code source} has left. */
+    /** Writes the remaining bytes of {@code source} at a position. */
     void write(ByteBuffer source, long position) {
         int length = source.remaining();
         byte[] bytes = null;
@@ -149,12 +154,14 @@ final class SimFile {
         pending.clear();
     }
 
-    /** The pages count as clean although they never got there: a second sync succeeds and saves nothing. */
+    /**
+     * Simulates a failed sync. The dirty pages are marked clean, so a later sync succeeds without making them durable.
+     */
     void syncFailed() {
         pending.clear();
     }
 
-    /** Up to where there is something else than zeros. */
+    /** Returns the length of the file without its trailing zeros. */
     int writtenBytes() {
         int end = Math.min(written.size, written.bytes.length);
         while (end > 0 && written.bytes[end - 1] == 0) {
@@ -168,7 +175,10 @@ final class SimFile {
         written.flipBit((int) position, bit);
     }
 
-    /** What is left of the changes since the last sync: all, none, some, or a torn one behind whole ones. */
+    /**
+     * Simulates a power loss. Of the unsynced changes it keeps all, none, a random subset, or a prefix followed by one
+     * torn write.
+     */
     void crash(Randomness random) {
         long mode = pending.isEmpty() ? 0 : random.below(4);
         if (mode == 1) {
@@ -188,7 +198,7 @@ final class SimFile {
         written.copyFrom(durable);
     }
 
-    /** Every sector is old, new, zero or garbage. */
+    /** Applies a torn write: each sector randomly gets the old data, the new data, zeros or garbage. */
     private void tear(Change change, Randomness random) {
         if (change.cuts) {
             return;

@@ -15,12 +15,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between members: delays, loses, repeats and reorders, link by link and direction by direction.
+ * The simulated network. It delays, drops, duplicates and reorders messages, separately for each direction of each
+ * link.
  *
  * <p><b>Threads:</b> one.
  */
 public final class SimNetwork {
-    /** Ids of members are from 1 up to this. */
+    /** The highest supported member ID. IDs start at 1. */
     public static final int MAX_MEMBERS = 31;
 
     private static final long LABEL_DELIVER = 2;
@@ -38,7 +39,7 @@ public final class SimNetwork {
     private Predicate<RaftMessage> interceptor = message -> false;
     private boolean replaying = true;
 
-    /** A network on this scheduler's time, with a stream of randomness of its own. */
+    /** Creates a network that uses the scheduler's virtual time and its own random stream. */
     public SimNetwork(Scheduler scheduler, SimTasks tasks, Trace trace, Randomness random) {
         this.scheduler = scheduler;
         this.tasks = tasks;
@@ -49,17 +50,22 @@ public final class SimNetwork {
         }
     }
 
-    /** What happened to messages so far. */
+    /** Returns the counters of sent, delivered and dropped messages. */
     public NetworkCounts counts() {
         return counts;
     }
 
-    /** Called with every message, and its group, at the moment it is sent; with each part of a bundle on its own. */
+    /**
+     * Registers an observer that gets each message and its group ID when it is sent. The parts of a heartbeat bundle
+     * are reported separately.
+     */
     public void onEverySend(ObjLongConsumer<RaftMessage> observer) {
         sendObservers.add(observer);
     }
 
-    /** From now on, a message for which {@code takes} returns true is not delivered, except by {@link #deliverNow}. */
+    /**
+     * Withholds the messages that match a predicate from now on. They can be delivered later with {@link #deliverNow}.
+     */
     public void intercept(Predicate<RaftMessage> takes) {
         interceptor = takes;
     }
@@ -69,23 +75,23 @@ public final class SimNetwork {
         deliver((int) message.to(), groupId, message, link(message.from(), message.to()), scheduler.now(), "gets late");
     }
 
-    /** How messages from one member to another fare. */
+    /** Returns the mutable fault settings of the link from one member to another. */
     public LinkFaults link(long from, long to) {
         return links[(int) from][(int) to];
     }
 
-    /** The transport of one life of a member, who speaks to those of the same cluster only. */
+    /** Creates the transport of one process run. It reaches only members with the same cluster ID. */
     public SimTransport transport(long clusterId, long member, SimWorkers life) {
         return new SimTransport(this, clusterId, member, life);
     }
 
-    /** A connection breaks; who sent on it, or was answered, hears of it at some time. */
+    /** Resets a connection, which drops its in-flight messages. The sender is notified after a random delay. */
     public void reset(long from, long to) {
         link(from, to).reset();
         tellUnreachable(from, to);
     }
 
-    /** Ends late replays: everything still to come was sent recently. */
+    /** Stops the delayed redelivery of old messages. */
     public void stopReplays() {
         replaying = false;
     }
@@ -101,7 +107,7 @@ public final class SimNetwork {
         }
     }
 
-    /** Nobody listens for this member any more: it died. */
+    /** Stops delivering messages to a member whose process has ended. */
     public void disconnect(long member) {
         receivers[(int) member] = null;
     }
@@ -114,7 +120,7 @@ public final class SimNetwork {
             observed(groupId, message);
         }
         counts.sent++;
-        int from = (int) message.from(); // Asked for once: there are many kinds of messages, so that it costs.
+        int from = (int) message.from(); // Read once, because calls on the many message types are slow.
         int to = (int) message.to();
         LinkFaults link = links[from][to];
         long cluster = clusters[from];
@@ -155,7 +161,9 @@ public final class SimNetwork {
         }
     }
 
-    /** Whoever speaks for another cluster is refused at the handshake. */
+    /**
+     * Returns whether the receiver belongs to the given cluster. A real handshake rejects senders of other clusters.
+     */
     private boolean isWelcome(long cluster, int to) {
         return clusters[to] == cluster;
     }
@@ -166,7 +174,7 @@ public final class SimNetwork {
         }
     }
 
-    /** A message under way. */
+    /** The scheduled delivery of an in-flight message. */
     private final class Delivery extends Scheduler.Event {
         private final long cluster;
         private final int to;
@@ -212,7 +220,7 @@ public final class SimNetwork {
         receiver.onMessage(groupId, copyOf(message));
     }
 
-    /** Bytes that belong to the sender, or that the receiver may change, are copied, as a wire would. */
+    /** Copies the buffers of a message that the sender owns or the receiver may modify, as a real network would. */
     private static RaftMessage copyOf(RaftMessage message) {
         if (message instanceof ForwardProposals forward) {
             List<Entry> copies = new ArrayList<>();

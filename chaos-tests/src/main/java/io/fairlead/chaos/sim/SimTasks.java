@@ -3,8 +3,8 @@ package io.fairlead.chaos.sim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which task of which worker runs at this instant. A task runs in one go at the end of the time it takes; what it
- * finds out only then to have cost more keeps its worker busy afterwards.
+ * Tracks the worker whose task is running. A task runs atomically at the end of its simulated duration. Additional time
+ * that it consumes while running keeps its worker busy afterwards.
  *
  * <p><b>Threads:</b> one.
  */
@@ -14,23 +14,23 @@ public final class SimTasks {
     private long used;
     private long touched;
 
-    /** Tasks on this scheduler's time. */
+    /** Creates a task tracker that uses the scheduler's virtual time. */
     public SimTasks(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
-    /** The time that it is for the task under way, which may have used some. */
+    /** Returns the virtual time, including the time that the running task has consumed. */
     long now() {
         return scheduler.now() + used;
     }
 
-    /** Whether the task under way is that of a worker that owns a core. */
+    /** Returns whether the running task is on a consensus loop. */
     public boolean isOnLoop() {
         SimWorker running = current;
         return running != null && running.isLoop();
     }
 
-    /** The task under way did something that took {@code nanos}. */
+    /** Adds {@code nanos} to the virtual time that the running task has consumed. */
     public void use(long nanos) {
         used += nanos;
     }
@@ -39,14 +39,14 @@ public final class SimTasks {
         return current;
     }
 
-    /** The member whose loop ran since the last call; 0 if none did. */
+    /** Returns the member whose consensus loop has run since the last call; 0 if none has. */
     public long takeTouched() {
         long member = touched;
         touched = 0;
         return member;
     }
 
-    /** Runs a task; answers for how much longer its worker is busy. */
+    /** Runs a task, and returns the additional virtual time that it consumed. */
     long run(SimWorker worker, Runnable task) {
         SimWorker outer = current;
         long outerUsed = used;

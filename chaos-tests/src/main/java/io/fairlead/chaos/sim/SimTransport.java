@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network seam of one life of one member. Like a real one it knows where to answer whoever has spoken to it: the
- * caller says so in its handshake.
+ * The simulated transport of one process run. Like the real transport, which learns addresses in the handshake, it can
+ * respond to any member that has contacted it.
  *
  * <p><b>Threads:</b> one.
  */

@@ -20,7 +20,7 @@ final class SimWorker implements Worker {
     private long busyUntil;
     private int spins;
 
-    /** A task for later; what happens then is that it queues. */
+    /** A timer that adds its task to the worker's queue when it expires. */
     private final class Timed extends Scheduler.Event implements Runnable {
         private final Runnable action;
 
@@ -44,7 +44,7 @@ final class SimWorker implements Worker {
         }
     }
 
-    /** The worker gets to its next task; there is one turn, in the queue of events or not. */
+    /** The scheduler event that runs the worker's next task. Each worker reuses one instance. */
     private final class Turn extends Scheduler.Event {
         Turn() {
             super(label);
@@ -64,7 +64,7 @@ final class SimWorker implements Worker {
         this.turn = new Turn();
     }
 
-    /** Tells if this worker owns a member's core. */
+    /** Returns whether this worker is a consensus loop. */
     boolean isLoop() {
         return loop;
     }
@@ -103,9 +103,9 @@ final class SimWorker implements Worker {
     }
 
     /**
-     * The next task runs when its work, and whatever the worker is at, is done. What comes from outside to a worker that
-     * has nothing else to do is looked at right away, and takes its time then: that spares half of all events a way
-     * through the queue.
+     * Schedules the next task for when the worker is free and the task's simulated duration has passed. An idle
+     * consensus loop handles external input immediately and is busy afterwards, which lets half of all events bypass
+     * the scheduler's heap.
      */
     private void arrange() {
         if (arranged || queue.isEmpty()) {

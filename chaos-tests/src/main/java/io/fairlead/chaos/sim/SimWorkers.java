@@ -8,9 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * The scheduling seam of one life of one member: every worker's tasks become events of the scheduler, interleaved with
- * those of all other workers of all members. Work costs virtual time. Once {@linkplain #kill() killed}, nothing of this
- * life runs any more.
+ * The simulated threads of one process run. Their tasks become scheduler events, are interleaved with those of all
+ * other workers, and take virtual time. No task runs after {@link #kill()}.
  *
  * <p><b>Threads:</b> one.
  */
@@ -30,9 +29,9 @@ public final class SimWorkers implements Workers {
     private ToLongFunction<String> waits = worker -> 0;
 
     /**
-     * The workers of a life that begins.
+     * Creates the workers of a starting process.
      *
-     * @param uncaught told what a task of a living member throws
+     * @param uncaught receives the exceptions that tasks throw while the process is running
      */
     public SimWorkers(
             long member,
@@ -56,7 +55,7 @@ public final class SimWorkers implements Workers {
         return worker;
     }
 
-    /** Tasks that wait; those whose time has not come do not count. */
+    /** Returns the number of queued tasks, excluding timers that have not expired. */
     public int queued() {
         int queued = 0;
         for (SimWorker worker : workers) {
@@ -65,43 +64,45 @@ public final class SimWorkers implements Workers {
         return queued;
     }
 
-    /** Ends this life at once, in the middle of whatever it does. */
+    /** Kills the process immediately, so that no further task runs. */
     public void kill() {
         alive = false;
     }
 
-    /** Tells if this life goes on. */
+    /** Returns whether the process is still running. */
     public boolean isAlive() {
         return alive;
     }
 
-    /** Lets all workers stand still, as a long garbage collection does, while messages and timers pile up. */
+    /**
+     * Pauses all workers until {@code time}, like a long garbage collection. Messages and timers queue up meanwhile.
+     */
     public void pauseUntil(long time) {
         pausedUntil = Math.max(pausedUntil, time);
     }
 
-    /** Until when all workers stand still. */
+    /** Returns the virtual time until which the workers are paused. */
     public long pausedUntil() {
         return pausedUntil;
     }
 
-    /** Makes all work cost this many times as much. */
+    /** Multiplies the simulated CPU time of all tasks by {@code factor}. */
     public void slowDown(double factor) {
         slowness = factor;
     }
 
-    /** Tasks that have run. */
+    /** Returns the number of tasks that have been scheduled to run. */
     public long executed() {
         return executed;
     }
 
-    /** What a task of the worker of this name will take: some computing, and whatever the worker has to wait for. */
+    /** Returns the duration of a worker's next task: a random CPU time plus the worker's I/O wait. */
     long taskCost(String worker) {
         executed++;
         return (long) ((1_000 + random.below(15_000)) * slowness) + waits.applyAsLong(worker);
     }
 
-    /** Says what workers, by name, wait for in their next task, such as the log's writer for the disk. */
+    /** Sets the function that gives each task's I/O wait by worker name, such as the log writer's disk latency. */
     public void waiting(ToLongFunction<String> waitNanos) {
         waits = waitNanos;
     }

@@ -1,13 +1,13 @@
 package io.fairlead.chaos.sim;
 
 /**
- * Ends the task under way because its process dies in the middle of it. Whoever catches it belongs to a process that is
- * dead already: what it still does has no effect.
+ * Aborts the running task when its process crashes. Code that catches this error runs in a dead process and has no
+ * effect.
  */
 public final class SimulatedCrash extends Error {
     private static final long serialVersionUID = 1L;
 
-    /** Made where the process dies; {@code where} names that point. */
+    /** Creates the error. {@code where} describes the crash point. */
     public SimulatedCrash(String where) {
         super("crash at " + where, null, false, false);
     }

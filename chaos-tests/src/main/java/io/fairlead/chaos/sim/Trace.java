@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last things that happened, kept as they are and put into words only when somebody asks.
+ * A ring buffer of the most recent simulation events. Events are formatted only when they are printed.
  *
  * <p><b>Threads:</b> one.
  */
@@ -23,31 +23,31 @@ public final class Trace {
     private long count;
     private boolean echo;
 
-    /** What a member is from some moment on. */
+    /** The state of a member after an event. */
     public enum State {
-        /** What it was before. */
+        /** The member's state is unchanged. */
         SAME,
-        /** Dead. */
+        /** The member is not running. */
         DOWN,
-        /** Alive; its role is not known. */
+        /** The member is running, but its role is not known yet. */
         UP,
-        /** Follows. */
+        /** The member is a follower. */
         FOLLOWER,
-        /** Wants to lead. */
+        /** The member is a candidate or pre-candidate. */
         CANDIDATE,
-        /** Leads. */
+        /** The member is a leader. */
         LEADER
     }
 
     /**
-     * One thing that happened. Times in nanoseconds.
+     * One event of the trace. Times are in nanoseconds.
      *
-     * @param time when
-     * @param sentAt for a message that arrived, when it was sent; else -1
-     * @param actor the member; 0 is the simulation itself
-     * @param state what the member is from now on
-     * @param what in words
-     * @param detail what it was about
+     * @param time the virtual time of the event
+     * @param sentAt the send time of an arriving message; -1 for other events
+     * @param actor the member's ID, or 0 for the simulator
+     * @param state the member's state after the event
+     * @param what a description of the event
+     * @param detail the related object, such as a message
      */
     public record Happening(
             long time,
@@ -56,7 +56,7 @@ public final class Trace {
             State state,
             String what,
             @Nullable Object detail) {
-        /** When, who, and what, in columns. */
+        /** Formats the event's time, member and description as columns. */
         @Override
         public String toString() {
             long micros = time / 1000;
@@ -64,13 +64,13 @@ public final class Trace {
             return String.format("%6d.%06ds %-4s %s", micros / 1_000_000, micros % 1_000_000, who, text());
         }
 
-        /** What, without when and who. */
+        /** Returns the event's description and detail, without its time and member. */
         public String text() {
             return detail == null ? what : what + " " + detail;
         }
     }
 
-    /** Keeps the last {@code capacity} happenings. */
+    /** Creates a trace that keeps the last {@code capacity} events. */
     public Trace(Scheduler scheduler, int capacity) {
         this.scheduler = scheduler;
         times = new long[capacity];
@@ -82,27 +82,29 @@ public final class Trace {
         details = new Object[capacity];
     }
 
-    /** Prints everything at once, too. */
+    /** Sets whether each event is also printed when it is recorded. */
     public void echo(boolean on) {
         echo = on;
     }
 
-    /** Tells if everything is printed at once: then details that nobody wants otherwise are worth a line. */
+    /** Returns whether events are printed as they are recorded. Callers then record more details. */
     public boolean isEchoing() {
         return echo;
     }
 
-    /** Notes that {@code actor} did something; {@code detail} must not change later. 0 is the simulation itself. */
+    /**
+     * Records an event of a member, or of the simulator if {@code actor} is 0. {@code detail} must not change later.
+     */
     public void add(long actor, String what, @Nullable Object detail) {
         add(actor, State.SAME, NEVER, what, detail);
     }
 
-    /** Notes that {@code actor} is something else now. */
+    /** Records that a member has changed its state. */
     public void becomes(long actor, State state, String what, @Nullable Object detail) {
         add(actor, state, NEVER, what, detail);
     }
 
-    /** Notes that {@code actor} was reached by a message. */
+    /** Records the arrival of a message at a member. */
     public void arrives(long actor, long sentAt, String what, Object message) {
         add(actor, State.SAME, sentAt, what, message);
     }
@@ -120,7 +122,7 @@ public final class Trace {
         }
     }
 
-    /** The last {@code limit} happenings, oldest first. */
+    /** Returns the last {@code limit} events, oldest first. */
     public List<Happening> last(int limit) {
         List<Happening> happenings = new ArrayList<>();
         long first = Math.max(0, count - Math.min(limit, times.length));

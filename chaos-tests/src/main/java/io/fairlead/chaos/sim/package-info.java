@@ -1,6 +1,6 @@
 /**
- * The simulated surroundings of a member: time, network, disk and scheduling from one seed, behind the four seams of
- * {@link io.fairlead.raft.spi}. Everything here runs on the one thread that runs the simulation.
+ * Simulated implementations of the clock, network, disk and worker interfaces of {@link io.fairlead.raft.spi}, driven
+ * by one seed. Everything runs on the simulation thread.
  */
 @NullMarked
 package io.fairlead.chaos.sim;

@@ -11,16 +11,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catches lost writes, stale reads, wrong answers and double effects as they happen, without any search: every written
- * value is unique, every answer says where in the log its effect stands, and the oracle replays the log itself.
+ * Detects lost writes, stale reads, wrong results and duplicate execution as they happen. No search is needed, because
+ * every written value is unique, every result contains a log index, and this class replays the log itself.
  */
 final class ClientOracle extends Invariant implements Invariant.SeesCommands {
     /**
-     * What became of a command.
+     * The effect of an applied command.
      *
-     * @param index where it took effect
-     * @param done whether it did what it was asked
-     * @param written where the value that its key has since was written
+     * @param index the command's log index
+     * @param done false for a failed compare-and-set, otherwise true
+     * @param written the log index that wrote the value that the key has after the command
      */
     record Effect(long index, boolean done, long written) {}
 
@@ -50,7 +50,10 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
         }
     }
 
-    /** Whoever is first at an index has everything before it, so the first ones come in order. */
+    /**
+     * Applies a command to the model when the first member applies it. Members apply in log order, so these calls are
+     * in log order too.
+     */
     private void replay(MapCommand command, long index) {
         replayed = index;
         KvModel.Input input = command.input();
@@ -63,7 +66,7 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
         effects.put(command.serial(), new Effect(index, done, writtenAt(content.getOrDefault(input.key(), 0L))));
     }
 
-    /** What became of a command; null if nobody ever applied it. */
+    /** Returns the effect of a command, or null if no member has applied it. */
     @Nullable Effect effectOf(long serial) {
         return effects.get(serial);
     }
@@ -74,7 +77,7 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
         return result == null ? 0 : result.index();
     }
 
-    /** A write was refused: it has no effect, and never will have one. */
+    /** Records that a write was rejected, and so must never take effect. */
     void refused(long serial) {
         refused.add(serial);
         Effect effect = effects.get(serial);
@@ -83,7 +86,7 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
         }
     }
 
-    /** A write was acknowledged. */
+    /** Checks the result of an acknowledged write against the log. */
     void acknowledged(long serial, KvModel.Input input, MapMachine.Result result) {
         Effect effect = effects.get(serial);
         if (effect == null || effect.index() != result.index() || effect.done() != (result.value() == 1)) {
@@ -94,16 +97,17 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
         }
     }
 
-    /** What a linearizable read of this key that begins now must see at least. */
+    /** Returns the lowest log index that a linearizable read of a key may return if it starts now. */
     long floor(long key) {
         return floors.getOrDefault(key, 0L);
     }
 
     /**
-     * A read has ended.
+     * Checks the result of a read.
      *
-     * @param atLeast what it must see: for a linearizable one, what anybody was told before it began; for one that may
-     *     be old, what this very client was told (read your writes, monotonic reads)
+     * @param atLeast the lowest log index that the read may return. For a linearizable read, this is the highest that
+     *     any client had seen for the key. For a stale read, it is the highest that this client has seen
+     *     (read-your-writes, monotonic reads).
      */
     void observed(long key, MapMachine.Result result, long atLeast, long member) {
         if (result.index() < atLeast) {

@@ -7,7 +7,7 @@ import io.fairlead.raft.spi.Command;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Equal logs make equal maps: remembers and compares the content at every index. */
+/** Checks that all members' maps have the same content at each log index. */
 final class EqualContent extends Invariant implements Invariant.SeesCommands {
     private final Map<Long, Long> digests = new HashMap<>();
 

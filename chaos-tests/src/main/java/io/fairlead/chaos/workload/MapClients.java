@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of the replicated map, each with one call open at a time; what they see is recorded and judged.
+ * Clients of the replicated map, each with one request in flight at a time. Their results are recorded and checked.
  *
  * <p><b>Threads:</b> one.
  */
@@ -43,7 +43,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
     private final List<Call> forgotten = new ArrayList<>();
     private final ClientOracle oracle = new ClientOracle();
     private final Questions questions;
-    /** Who calls again while he is being answered; nobody in most runs. */
+    /** Decides whether a client sends its next request from within the response callback. Most runs never do that. */
     private final Randomness haste;
 
     private final boolean hasty;
@@ -57,15 +57,15 @@ public final class MapClients implements Workload<MapMachine.Result> {
     private long unknown;
 
     /**
-     * How clients behave. Times in nanoseconds.
+     * The load that the simulated clients generate. Times are in nanoseconds.
      *
-     * @param clients how many there are
-     * @param meanThinkTime between a client's calls
-     * @param keys how many keys they fight for
-     * @param readShare how many of the calls are reads
-     * @param casShare how many of the calls compare and set
-     * @param maxPadding commands are this many bytes longer at most
-     * @param patience how long a client waits for an answer
+     * @param clients the number of clients
+     * @param meanThinkTime the mean pause between a client's requests
+     * @param keys the number of keys that the clients share
+     * @param readShare the fraction of requests that are reads
+     * @param casShare the fraction of requests that are compare-and-sets
+     * @param maxPadding the maximum number of padding bytes per command
+     * @param patience the clients' request timeout
      */
     public record Load(
             int clients,
@@ -76,7 +76,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
             int maxPadding,
             long patience) {}
 
-    /** Clients that do nothing yet. */
+    /** Creates the clients without starting them. */
     public MapClients(SimCluster<MapMachine.Result> cluster, Load load) {
         this.cluster = cluster;
         this.load = load;
@@ -110,10 +110,11 @@ public final class MapClients implements Workload<MapMachine.Result> {
     }
 
     /**
-     * What was called and answered, as far as the search for an order needs it. The log helps where clients know
-     * nothing: what no member ever applied is left out, for the cluster has come together and it never will be; and what
-     * was applied without an answer is over by the time that a call behind it in the log is answered. In the order of the
-     * log, whatever saw a write behind it: the order in which a correct cluster lets them take effect.
+     * Returns the history for the linearizability check, in log order, with each read after the write that it saw.
+     *
+     * <p>The log resolves unknown outcomes. A write that no member applied is omitted, because the cluster has
+     * converged and never will apply it. An applied write without a response ends when a later write in the log is
+     * acknowledged.
      */
     public List<Operation<KvModel.Input, KvModel.Output>> operations() {
         List<Applied> inLogOrder = new ArrayList<>();
@@ -145,7 +146,10 @@ public final class MapClients implements Workload<MapMachine.Result> {
 
     private record Applied(Call call, ClientOracle.Effect effect) {}
 
-    /** A call, the index of the write that it is or saw, and whether it only saw it. */
+    /**
+     * An operation with its sort key: the log index of the write that it made or observed, and whether it only observed
+     * it.
+     */
     private record Placed(long index, boolean saw, Operation<KvModel.Input, KvModel.Output> operation)
             implements Comparable<Placed> {
         @Override
@@ -219,7 +223,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
             this.process = process;
         }
 
-        /** What this client has seen of a key: no later read of its own may show less. */
+        /** Returns the highest log index that this client has seen for a key. Its later reads must not be older. */
         long session(long key) {
             return seen.getOrDefault(key, 0L);
         }
@@ -253,7 +257,10 @@ public final class MapClients implements Workload<MapMachine.Result> {
             call(member, input, mayBeOld);
         }
 
-        /** Reads go where they are most likely wrong: to whoever believes to lead while somebody else does. */
+        /**
+         * Returns a deposed leader that still considers itself the leader, if any. It is the member most likely to
+         * serve a stale read.
+         */
         private Optional<SimMember<MapMachine.Result>> formerLeader(List<SimMember<MapMachine.Result>> up) {
             SimMember<MapMachine.Result> latest = cluster.leader().orElse(null);
             return up.stream()
@@ -289,7 +296,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
         }
     }
 
-    /** One call, through one life of one member. */
+    /** A request to one process run of a member. */
     private final class Call {
         private final Client client;
         private final SimMember<MapMachine.Result> member;
@@ -342,7 +349,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
             answer.whenComplete(end);
         }
 
-        /** Every other one is answered on a thread of the client's. */
+        /** Starts a read barrier. Half of the requests use the variant that completes on the client's executor. */
         private CompletionStage<Long> barrier(RaftGroup<?> group, Consistency consistency) {
             return serial % 2 == 0
                     ? group.readBarrier(consistency)
@@ -352,7 +359,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
         private void end(MapMachine.@Nullable Result result, @Nullable Throwable failure) {
             answered = true;
             if (ended || !isOfThisLife()) {
-                return; // Nobody hears what a dead process says.
+                return; // Ignore a response after the timeout, or from a process that has crashed.
             }
             if (result != null) {
                 succeeded(result);
@@ -406,12 +413,12 @@ public final class MapClients implements Workload<MapMachine.Result> {
             }
         }
 
-        /** The member died, or does not answer. */
+        /** Handles the client's timeout, after the member has crashed or failed to respond. */
         private void giveUp() {
             if (!ended) {
                 close();
                 if (isOfThisLife()) {
-                    forgotten.add(this); // The member still owes an answer.
+                    forgotten.add(this); // The member must still complete the request eventually.
                 }
                 goOnAsAnother();
             }

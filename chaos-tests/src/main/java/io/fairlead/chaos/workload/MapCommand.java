@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A command of the simulated map, as bytes in the log.
+ * A command of the simulated map, and its encoding in the log.
  *
- * @param serial unique among all commands of a simulation
- * @param input what to do
+ * @param serial a number that is unique within a simulation
+ * @param input the map operation
  */
 record MapCommand(long serial, KvModel.Input input) {
     private static final int BYTES = 33;
     private static final List<KvModel.Kind> KINDS = List.of(KvModel.Kind.values());
 
-    /** The bytes, followed by so many that mean nothing. */
+    /** Encodes the command, followed by {@code padding} unused bytes. */
     ByteBuffer encode(int padding) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES + padding);
         bytes.putLong(serial)
@@ -25,7 +25,7 @@ record MapCommand(long serial, KvModel.Input input) {
         return bytes.clear();
     }
 
-    /** The serial number of a command, without the rest. */
+    /** Reads the serial number of an encoded command without decoding the rest. */
     static long serialOf(ByteBuffer payload) {
         return payload.getLong(payload.position());
     }

@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A replicated map of numbers, which knows for every value at which index it was written.
+ * A replicated map of numbers that also stores the log index at which each value was written.
  *
  * <p><b>Threads:</b> one.
  */
 public class MapMachine implements StateMachine<MapMachine.Result> {
     /**
-     * What a command or read answers.
+     * The result of a command or read.
      *
-     * @param index where in the log the command stands; for a read, where the value was written
-     * @param value for a read the value, else whether it was done (1) or not (0)
+     * @param index the command's log index or, for a read, the index that wrote the value
+     * @param value the value read or, for a command, 1 if it succeeded and 0 if not
      */
     public record Result(long index, long value) {}
 
@@ -36,12 +36,15 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
     private long appliedIndex;
     private long digest;
 
-    /** An empty map. */
+    /** Creates an empty map. */
     public MapMachine() {
         this(0);
     }
 
-    /** An empty map whose snapshots are longer by so many bytes: one that is small arrives in one piece. */
+    /**
+     * Creates an empty map whose snapshots are padded with the given number of bytes, so that they are sent in several
+     * chunks.
+     */
     MapMachine(int ballast) {
         this.ballast = ballast;
     }
@@ -66,18 +69,18 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
                 : Randomness.splitMix(Randomness.splitMix(Randomness.splitMix(key + 1) ^ cell.value) + cell.index);
     }
 
-    /** The value of a key, 0 if there is none, and where it was written. */
+    /** Returns the value of a key, or 0 if it is absent, with the log index that wrote it. */
     public Result get(long key) {
         Cell cell = cells.getOrDefault(key, ABSENT);
         return new Result(cell.index, cell.value);
     }
 
-    /** The last command that was applied. */
+    /** Returns the log index of the last applied command. */
     public long appliedIndex() {
         return appliedIndex;
     }
 
-    /** A number that two maps with the same content share. */
+    /** Returns a hash of the map's content. */
     public long digest() {
         return digest;
     }
@@ -102,7 +105,10 @@ public class MapMachine implements StateMachine<MapMachine.Result> {
         };
     }
 
-    /** Different bytes in every place and for every content. */
+    /**
+     * Generates the snapshot padding. Each byte depends on its offset and on the map's content, so mixed-up chunks are
+     * detected.
+     */
     private byte[] ballast() {
         byte[] bytes = new byte[ballast];
         long last = digest;

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps that their members find again in their next life, as they were when they were written last: the log is needed for
- * what came later, and may be lost while the map is not. An empty disk has none.
+ * Creates map state machines that persist their content at random points and reload it after a restart. Later changes
+ * are replayed from the log. A map can survive the loss of the log, but not of the whole disk.
  *
  * <p><b>Threads:</b> one.
  */
@@ -31,7 +31,7 @@ final class MapsOnDisk {
     private final Map<Long, Integer> statesLost = new HashMap<>();
     private @Nullable SimCluster<?> cluster;
 
-    /** A map as it was behind an entry. */
+    /** The persisted content of a map, and the log index up to which it was applied. */
     private static final class File {
         final byte[] content;
         final long index;
@@ -42,7 +42,11 @@ final class MapsOnDisk {
         }
     }
 
-    /** @param ballast see {@link MapMachine#MapMachine(int)} */
+    /**
+     * Creates the factory.
+     *
+     * @param ballast the number of padding bytes in each snapshot
+     */
     MapsOnDisk(long seed, int ballast) {
         this.seed = seed;
         this.ballast = ballast;

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients ask beside the log in some runs: members how they fare, and the leader, through any member, questions that
- * it answers, refuses, fails at or leaves unanswered.
+ * In some runs, sends requests that bypass the log: status queries, local reads, and {@code askLeader} requests. The
+ * leader's handler responds, rejects, fails or never completes.
  *
  * <p><b>Threads:</b> one.
  */
@@ -46,13 +46,13 @@ final class Questions {
         this.asksAtAll = Rarities.has(cluster.seed()) && random.chance(RUNS);
     }
 
-    /** Those that members owe an answer. */
+    /** Returns the number of queries that running members have yet to complete. */
     int pending() {
         open.removeIf(asked -> !asked.isOpen());
         return open.size();
     }
 
-    /** A client calls this member: now and then it has a question, too. */
+    /** With a small probability, sends a random query to the member that a client is calling. */
     void mayAsk(SimMember<?> member) {
         RaftGroup<?> group = member.group();
         if (!asksAtAll || group == null || !random.chance(CALLS)) {
@@ -77,7 +77,7 @@ final class Questions {
         }
     }
 
-    /** Whoever has restarted does not know the answers any more. */
+    /** Registers the {@code askLeader} handler again, because a member loses it in a restart. */
     private void teach(SimMember<?> member) {
         RaftGroup<?> group = member.group();
         if (group != null) {

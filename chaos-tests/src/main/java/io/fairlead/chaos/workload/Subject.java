@@ -8,23 +8,25 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * What a simulation is about: a state machine, and clients that use it.
+ * The system under test in a simulation: a state machine and its clients.
  *
- * @param machines makes the state machine of a member's next life
- * @param workload makes the clients of a cluster
- * @param <R> what the state machine answers
+ * @param machines creates a member's state machine at each start
+ * @param workload creates the clients of a cluster
+ * @param <R> the result type of the state machine
  */
 public record Subject<R>(LongFunction<StateMachine<R>> machines, Function<SimCluster<R>, Workload<R>> workload) {
     private static final double ON_DISK = 0.5;
     private static final double LARGE = 0.4;
     private static final int MAX_BALLAST = 100_000;
 
-    /** A small map of numbers, used as heavily as {@code load} says. */
+    /** Returns a small replicated map of numbers, with clients that generate {@code load}. */
     public static Subject<MapMachine.Result> map(MapClients.Load load) {
         return new Subject<>(member -> new MapMachine(), cluster -> new MapClients(cluster, load));
     }
 
-    /** The same, but in some runs the members' snapshots are large, and in some they keep their maps on their disks. */
+    /**
+     * Returns a replicated map with its clients. Depending on the seed, the map has large snapshots or is persistent.
+     */
     public static Subject<MapMachine.Result> map(long seed, MapClients.Load load) {
         if (!Rarities.has(seed)) {
             return map(load);

@@ -4,51 +4,54 @@ import io.fairlead.chaos.cluster.SimMember;
 import io.fairlead.raft.spi.StateMachine;
 
 /**
- * What clients do with a simulated cluster, and how to tell whether what they saw is right. A violation that is noticed
- * on the way is reported to {@link io.fairlead.chaos.cluster.SimCluster#failed}.
+ * The clients of a simulated cluster, and the checks of their results. Violations during the run are reported to
+ * {@link io.fairlead.chaos.cluster.SimCluster#failed}.
  *
  * <p><b>Threads:</b> one.
  *
- * @param <R> what the state machine answers
+ * @param <R> the result type of the state machine
  */
 public interface Workload<R> {
-    /** Clients begin to call. */
+    /** Starts sending client requests. */
     void start();
 
-    /** Nobody begins another call. */
+    /** Stops sending new requests. Pending requests continue. */
     void stop();
 
-    /** Calls that wait for their answer. */
+    /** Returns the number of requests that are waiting for a response. */
     int pending();
 
-    /** For how many nanoseconds behind {@link #stop} a call may wait by its client's own choice, whatever the cluster does. */
+    /**
+     * Returns the clients' own timeout: how many nanoseconds their pauses and retries can keep a request pending after
+     * {@link #stop}, even on a healthy cluster.
+     */
     default long ownPatience() {
         return 0;
     }
 
-    /** One write, through this member. */
+    /** Sends one write through the given member. */
     void writeOnce(SimMember<R> member);
 
-    /** Reads through every member that is up; the members are a healed cluster. */
+    /** Reads through every running member. Called after the cluster has recovered from all faults. */
     void readEverywhere();
 
-    /** Tells if two members' state machines hold the same. */
+    /** Returns whether two members' state machines have the same state. */
     boolean alike(StateMachine<R> one, StateMachine<R> other);
 
     /**
-     * Judges what clients saw, when all is over.
+     * Checks the clients' results at the end of the run.
      *
-     * @throws AssertionError if it is wrong; the message begins with a short and stable id
+     * @throws AssertionError if a check fails; the message starts with a short, stable ID
      */
     void checkAtEnd();
 
-    /** Calls that were answered with a result. */
+    /** Returns the number of requests that returned a result. */
     long acknowledged();
 
-    /** Calls by what became of them, in words. */
+    /** Returns a readable summary of the number of requests by outcome. */
     String summary();
 
-    /** What {@code chaos simulate} must be told to run this workload, with a blank before it. */
+    /** Returns the options of {@code chaos simulate} that select this workload, preceded by a space. */
     default String options() {
         return "";
     }

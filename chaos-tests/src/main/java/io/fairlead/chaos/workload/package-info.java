@@ -1,4 +1,4 @@
-/** What clients do while things go wrong: a small replicated map, clients that use it, and what they must never see. */
+/** The default workload of the simulator: a small replicated map, its clients, and the checks of their results. */
 @NullMarked
 package io.fairlead.chaos.workload;
 

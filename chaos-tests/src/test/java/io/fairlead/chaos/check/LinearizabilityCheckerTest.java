@@ -168,7 +168,7 @@ class LinearizabilityCheckerTest {
         for (int i = 1; i <= 30; i++) {
             put(i, i, 0, 1000);
         }
-        put(31, 1, 0, 1000); // What is written twice needs a search.
+        put(31, 1, 0, 1000); // Writing a value twice forces the checker to search.
         get(99, 999, 1001, 1002);
 
         assertThat(new LinearizabilityChecker<>(new KvModel(), 10_000).check(history))
@@ -236,7 +236,7 @@ class LinearizabilityCheckerTest {
         }
     }
 
-    /** Runs overlapping clients on a real map, each call taking effect at a random instant; answers where a read is. */
+    /** Generates a linearizable history of overlapping operations on a map. Returns the index of its last read. */
     private int recordRun(Randomness random, int calls) {
         long[] values = new long[3];
         long time = 0;
@@ -281,7 +281,7 @@ class LinearizabilityCheckerTest {
         }
     }
 
-    /** Tries every order. */
+    /** Checks linearizability by trying every order of the operations. */
     private static boolean explainable(List<Operation<Input, Output>> left, long state) {
         boolean someOk = false;
         for (Operation<Input, Output> operation : left) {

@@ -9,19 +9,19 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Histories of clients at a real object: every call takes effect at a random instant, if at all. */
+/** Generates linearizable histories by executing each operation on an object at a random instant, or not at all. */
 public final class RandomHistories {
     private RandomHistories() {}
 
-    /** What a call does to an object that is there, and what it answers. */
+    /** The state of the object after an operation, and the operation's result. */
     public record Effect<S, O>(S after, O answer) {}
 
     private record Planned(long client, long begin, long effect, long end) {}
 
     /**
-     * Makes a history that is right.
+     * Generates a linearizable history.
      *
-     * @param unanswered the share of calls that get no answer; half of them take effect
+     * @param unanswered the fraction of operations with an unknown outcome; half of them take effect
      */
     public static <S, I, O> List<Operation<I, O>> of(
             Randomness random,
@@ -68,7 +68,7 @@ public final class RandomHistories {
         return new Operation<>(call.client(), input, null, Outcome.UNKNOWN, call.begin(), Long.MAX_VALUE);
     }
 
-    /** Gives one call another answer, if it was answered and {@code other} makes one. */
+    /** Replaces the result of a random operation, if it has one and {@code other} returns a replacement. */
     public static <I, O> void damage(
             Randomness random, List<Operation<I, O>> history, Function<Operation<I, O>, @Nullable O> other) {
         int at = random.between(0, history.size() - 1);
@@ -82,7 +82,7 @@ public final class RandomHistories {
         }
     }
 
-    /** The same model without anything that makes checks fast. */
+    /** Returns an equivalent model without the optimizations that speed up checking. */
     public static <S, I, O> Model<S, I, O> plain(Model<S, I, O> model) {
         return new Model<>() {
             @Override

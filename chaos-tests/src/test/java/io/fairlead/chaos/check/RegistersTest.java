@@ -15,12 +15,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Whatever is known of registers must lead to what a plain search finds. */
+/** Tests that the fast linearizability check for registers gives the same verdicts as an unoptimized search. */
 class RegistersTest {
     private static final long MAX_STEPS = 2_000_000;
     private static final KvModel MODEL = new KvModel();
 
-    /** What clients do to one register. */
+    /** The parameters of a generated history of one register. */
     private record Load(int clients, int calls, double unanswered, double compareAndSet, double damage) {}
 
     @Test
@@ -60,7 +60,7 @@ class RegistersTest {
         assertThat(illegal).isBetween(1_000, 19_000);
     }
 
-    /** Makes equal what differs by four. */
+    /** Reduces an operation's values modulo 4, so that values repeat within a history. */
     private static Operation<Input, Output> withFewValues(Operation<Input, Output> call) {
         Input input = call.input();
         Output output = call.output();

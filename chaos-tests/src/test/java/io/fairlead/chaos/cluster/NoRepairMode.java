@@ -4,7 +4,10 @@ import io.fairlead.chaos.invariant.Invariant;
 import io.fairlead.chaos.invariant.MemberView;
 import io.fairlead.raft.core.RaftServer;
 
-/** For runs without data loss. Repair mode would otherwise hide a bug that loses synced data in a crash. */
+/**
+ * Checks that no member starts in repair mode, in runs that inject no data loss. A repair would otherwise hide a bug
+ * that loses synced data in a crash.
+ */
 final class NoRepairMode extends Invariant implements Invariant.SeesStarts {
     NoRepairMode() {
         super("I24", "a crash alone needs no repair");

@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
-/** Records the number with which each command starts, and reports one that is applied twice. */
+/**
+ * A state machine that records the number at the start of each command, and reports any command that is applied twice.
+ */
 final class OnceMachine implements StateMachine<Long> {
     private final Consumer<AssertionError> violations;
     private BitSet applied = new BitSet();

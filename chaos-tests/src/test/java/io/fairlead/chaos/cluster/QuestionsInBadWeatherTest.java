@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three simulated members ask their leader while messages are lost, late and repeated, and leaders are cut off. {@code
- * -Dseed=N} repeats one run.
+ * Tests {@code askLeader} on three simulated members while messages are dropped, delayed and duplicated, and leaders
+ * are isolated. {@code -Dseed=N} repeats one run.
  */
 class QuestionsInBadWeatherTest {
     private static final long MILLIS = 1_000_000;

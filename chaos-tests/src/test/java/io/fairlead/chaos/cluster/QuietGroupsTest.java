@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Eight groups on three simulated members, which go quiet when nothing happens; see ADR 0012. */
+/** Tests the quiescence of idle groups (ADR 0012), with eight groups on three simulated members. */
 class QuietGroupsTest {
     private static final long MILLIS = 1_000_000;
     private static final long E = 150 * MILLIS;
@@ -84,7 +84,6 @@ class QuietGroupsTest {
         assertThat(servers()).hasSize(3 * (COMPANIONS + 1)).allMatch(RaftServer::isQuiet);
     }
 
-    /** A network that repeats everything, much later, does not hide that a node is dead. */
     @Test
     void signs_of_life_that_are_repeated_late_show_nobody_alive() {
         begin();
@@ -101,7 +100,7 @@ class QuietGroupsTest {
         assertThat(servers()).hasSize(2 * (COMPANIONS + 1)).allMatch(server -> server.leader() > 1);
     }
 
-    /** So short a silence is not noticed; that the node is in another life is. */
+    /** The restart is too fast for missed heartbeats to reveal it, so peers must detect the new process run. */
     @Test
     void a_node_that_restarts_at_once_does_not_leave_its_groups_without_leaders() {
         begin();
@@ -114,7 +113,7 @@ class QuietGroupsTest {
         assertThat(cluster.companionsHaveComeTogether()).isTrue();
     }
 
-    /** One group of a process ends, its process goes on: those who relied on the process look again. */
+    /** The node keeps sending heartbeats after one group stops, so that group's quiescent followers must be woken. */
     @Test
     void a_group_whose_leader_ends_elects_another_although_the_node_is_there() {
         begin();
@@ -122,7 +121,8 @@ class QuietGroupsTest {
         for (long id = 1; id <= 3; id++) {
             CompanionMember part = companion.member(id);
             if (part != null && part.server() != null && part.server().isReady()) {
-                ((Group<?>) Objects.requireNonNull(part.group())).beginClose(Duration.ZERO); // Without a word.
+                // Stop without transferring leadership.
+                ((Group<?>) Objects.requireNonNull(part.group())).beginClose(Duration.ZERO);
             }
         }
         pass(4 * E);

@@ -50,7 +50,7 @@ public final class RareSequenceSimulation {
 
     static final int COUNT = SEQUENCES.size();
 
-    /** Most of a segment. */
+    /** The size of a command that fills most of a log segment. */
     private static final int LARGE = 3_000;
 
     private final Randomness random;
@@ -236,7 +236,10 @@ public final class RareSequenceSimulation {
         }
     }
 
-    /** The hard state is written only when it changes, and without acknowledgments its commit index does not. */
+    /**
+     * Compacts every segment that contains the hard state. Withholding acknowledgments freezes the commit index, so the
+     * hard state is not written to newer segments.
+     */
     private void allSegmentsWithTheHardStateAreCompacted() {
         network.intercept(message -> message instanceof AppendEntriesReply);
         write(leader, random.between(3, 5), LARGE);
@@ -285,7 +288,7 @@ public final class RareSequenceSimulation {
                 .toList();
     }
 
-    /** Also waits until the logs are compacted, which a follower delays for an election timeout. */
+    /** Takes a snapshot on each voter and waits for log compaction, which a follower delays by an election timeout. */
     private void takeSnapshots() {
         for (SimMember<Long> member : List.of(leader, follower, third)) {
             var unused = groupOf(member).takeSnapshot();
@@ -293,7 +296,7 @@ public final class RareSequenceSimulation {
         script.pass(400 * MILLIS);
     }
 
-    /** Each command is written to the log on its own. */
+    /** Proposes commands with pauses between them, so that each is a separate log write. */
     private void write(SimMember<Long> member, int count, int bytes) {
         for (int i = 0; i < count; i++) {
             propose(member, bytes);

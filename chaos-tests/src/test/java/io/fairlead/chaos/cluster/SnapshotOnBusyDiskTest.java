@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** All members write large snapshots to the disks that the log is on, again and again, while clients write. */
+/** Tests write latency while all members repeatedly write large snapshots to the disks that hold their logs. */
 class SnapshotOnBusyDiskTest {
     private static final long MILLIS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long BYTES_PER_SECOND = 80L << 20;
@@ -28,7 +28,10 @@ class SnapshotOnBusyDiskTest {
     private static final int WRITES = 1_000;
     private static final long WRITE_EVERY_NANOS = 5 * MILLIS;
 
-    /** What may be in front of the log's sync (4 MiB), and as much again for all else, on a leader and on a follower. */
+    /**
+     * The latency limit: on both leader and follower, a log sync may wait for 4 MiB of snapshot data, plus the same
+     * again as a margin.
+     */
     private static final long BOUND_NANOS = 2 * TimeUnit.SECONDS.toNanos(8 << 20) / BYTES_PER_SECOND;
 
     private final SimCluster<Long> cluster = new SimCluster<>(
@@ -86,7 +89,7 @@ class SnapshotOnBusyDiskTest {
         return Objects.requireNonNull(member.server());
     }
 
-    /** A counter with much ballast. */
+    /** A counter whose snapshots are padded to a large size. */
     private static final class LargeCounter implements StateMachine<Long> {
         private static final byte[] BALLAST = new byte[1 << 20];
 

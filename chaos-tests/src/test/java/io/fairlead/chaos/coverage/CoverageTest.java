@@ -21,9 +21,9 @@ import org.jacoco.core.runtime.RuntimeData;
 import org.junit.jupiter.api.Test;
 
 class CoverageTest {
-    /** What is looked at. */
+    /** The class whose coverage the test measures. */
     public static final class Example implements LongUnaryOperator {
-        /** Made by reflection. */
+        /** Called by reflection. */
         public Example() {}
 
         @Override
@@ -60,7 +60,7 @@ class CoverageTest {
                 .containsPattern("in 1 +return 7;");
     }
 
-    /** The example with probes in it, which report to {@code executed}. */
+    /** Loads the example class with JaCoCo probes that report to {@code executed}. */
     private static LongUnaryOperator instrumented(RuntimeData executed) throws Exception {
         IRuntime runtime = new LoggerRuntime();
         runtime.startup(executed);
@@ -79,7 +79,7 @@ class CoverageTest {
         return (LongUnaryOperator) loader.loadClass(name).getConstructor().newInstance();
     }
 
-    /** What the JVM's agent does, for the example alone. */
+    /** A replacement for the JaCoCo agent that covers only the example class. */
     private record Agent(RuntimeData executed) implements IAgent {
         @Override
         public byte[] getExecutionData(boolean reset) {

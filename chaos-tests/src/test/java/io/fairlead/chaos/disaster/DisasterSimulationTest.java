@@ -6,7 +6,10 @@ import io.fairlead.chaos.disaster.DisasterSimulation.Outcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Ddisasters=N} says how many, {@code -Dstart=S} where to begin, {@code -Decho=true} prints what happens. */
+/**
+ * Runs disaster recovery simulations. {@code -Ddisasters=N} sets the number of seeds, {@code -Dstart=S} sets the first
+ * seed, and {@code -Decho=true} prints every event.
+ */
 @Tag("extended")
 class DisasterSimulationTest {
     private static final int SEEDS = Integer.getInteger("disasters", 100);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that begins with a state: a counter that stands at 41. */
+/** Tests bootstrapping a cluster from an initial state, here a counter with the value 41. */
 @Timeout(240)
 class ClusterSeedTest {
     private static final long CLUSTER = 8;
@@ -24,7 +24,7 @@ class ClusterSeedTest {
     @TempDir
     Path directory;
 
-    /** Makes the directories of members that found a cluster with it. */
+    /** Creates the data directories of the initial members, with the initial state in them. */
     private static void plant(CounterNodes nodes, long... founders) throws IOException {
         ClusterSeed seed = new ClusterSeed(
                 CLUSTER, 7, LongStream.of(founders).mapToObj(nodes::member).toList(), 1);
@@ -46,7 +46,7 @@ class ClusterSeedTest {
         }
     }
 
-    /** It has no log to make the state of. */
+    /** The initial state is not in the log, so a new member must receive it as a snapshot. */
     @Test
     void whoever_joins_later_learns_it_too() throws Exception {
         try (CounterNodes nodes = new CounterNodes(directory, 2)) {

@@ -23,21 +23,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Members with real sockets and files, each in two groups that count. */
+/** A test cluster with real sockets and files. Each member runs two Raft groups that replicate a counter. */
 final class CounterNodes implements AutoCloseable {
     static final int GROUPS = 2;
 
-    /** So much that logs are compacted and newcomers need a snapshot. */
+    /** Commands are large enough that logs are compacted and new members need a snapshot. */
     private static final int COMMAND_BYTES = 2048;
 
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
     private final Map<Long, Running> running = new TreeMap<>();
 
-    /** A node and its groups, the first one at 0. */
+    /** A running node and its Raft groups. Group 1 is at list index 0. */
     record Running(RaftNode node, List<RaftGroup<Long>> groups) {}
 
-    /** Members 1 to {@code count} have places to listen; none is started. */
+    /** Chooses ports for members 1 to {@code count}, without starting the members. */
     CounterNodes(Path directory, int count) throws IOException {
         this.directory = directory;
         List<ServerSocket> reserved = new ArrayList<>();
@@ -101,18 +101,18 @@ final class CounterNodes implements AutoCloseable {
         return Objects.requireNonNull(running.get(id)).groups().get(group);
     }
 
-    /** Adds at a member, in a group, and answers the sum. */
+    /** Adds to a group's counter through the given member, and returns the new value. */
     long add(long id, int group, int amount) throws Exception {
         ByteBuffer command = ByteBuffer.allocate(COMMAND_BYTES).putLong(0, amount);
         return get(group(id, group).propose(command));
     }
 
-    /** A linearizable read of nothing: whoever answers has a quorum. */
+    /** Waits for a linearizable read barrier, which shows that the member can reach a quorum. */
     void barrier(long id, int group) throws Exception {
         get(group(id, group).readBarrier(Consistency.LINEARIZABLE));
     }
 
-    /** The only voter, once it leads, changes the members of a group. */
+    /** Waits until the only voter is leader, and then changes the group's membership. */
     void change(long leader, int group, Membership membership) throws Exception {
         barrier(leader, group);
         get(group(leader, group).changeMembership(membership, -1));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three members are lost for good; the third goes on as a cluster of its own (rule M14). */
+/** Tests recovery from the permanent loss of two of three members: the third forms a new cluster (rule M14). */
 @Timeout(240)
 @Tag("extended")
 class DisasterRecoveryTest {
@@ -33,7 +33,7 @@ class DisasterRecoveryTest {
     @TempDir
     Path directory;
 
-    /** Three members count to {@link #WRITES} in both groups, and end. */
+    /** Starts three members, increments both counters to {@link #WRITES}, and stops all members. */
     private CounterNodes afterTheDisaster() throws Exception {
         CounterNodes nodes = new CounterNodes(directory, 5);
         for (long id = 1; id <= 3; id++) {
@@ -64,7 +64,9 @@ class DisasterRecoveryTest {
         }
     }
 
-    /** The recovered set and the old one never meet, although the old members are a majority of what they know. */
+    /**
+     * The recovered cluster and the old cluster must stay separate, even though the old members still form a quorum.
+     */
     @Test
     void the_survivor_goes_on_and_old_members_that_return_do_not_disturb_it() throws Exception {
         try (CounterNodes nodes = afterTheDisaster()) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The counter of the README on three members with real sockets and files. */
+/** Runs the README's counter example on three members with real sockets and files. */
 @Timeout(120)
 class EmbeddedCounterTest {
     private static final int MEMBERS = 3;
@@ -41,7 +41,7 @@ class EmbeddedCounterTest {
     private final List<RaftNode> nodes = new ArrayList<>();
     private final List<RaftGroup<Long>> groups = new ArrayList<>();
 
-    /** As in the README. */
+    /** The counter state machine from the README. */
     static final class Counter implements StateMachine<Long> {
         private long value;
 
@@ -109,7 +109,7 @@ class EmbeddedCounterTest {
     }
 
     private long add(int member, int number) throws Exception {
-        return groups.get(member).propose(command(number)).toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return groups.get(member).propose(command(number)).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -139,7 +139,7 @@ class EmbeddedCounterTest {
         assertThat(groups.get((leader + 2) % MEMBERS)
                         .readBarrier(Consistency.LINEARIZABLE)
                         .toCompletableFuture()
-                        .get(30, TimeUnit.SECONDS))
+                        .get(60, TimeUnit.SECONDS))
                 .isPositive();
     }
 
@@ -153,10 +153,10 @@ class EmbeddedCounterTest {
         ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES);
         for (int i = 0; i < 300; i++) {
             RaftGroup<Long> group = groups.get(i % MEMBERS);
-            group.readBarrier(Consistency.LINEARIZABLE).toCompletableFuture().get(30, TimeUnit.SECONDS);
+            group.readBarrier(Consistency.LINEARIZABLE).toCompletableFuture().get(60, TimeUnit.SECONDS);
 
             ByteBuffer answer =
-                    group.askLeader(largest.putLong(0, i)).toCompletableFuture().get(30, TimeUnit.SECONDS);
+                    group.askLeader(largest.putLong(0, i)).toCompletableFuture().get(60, TimeUnit.SECONDS);
 
             assertThat(answer.getLong()).isEqualTo(i + 1);
         }

@@ -19,14 +19,14 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * A process with little memory and two members: one that has a large state and gives a snapshot of it, and one that comes
- * later and can be given nothing else. Says at the end how many blocks the second one has restored, and starts it again.
+ * A child process with a small heap and two members. The first builds a large state and compacts its log, so that the
+ * second needs a snapshot to join. Prints the second member's block count after the restore, and again after a restart.
  */
 final class LargeSnapshotProcess {
     private static final Duration PATIENCE = Duration.ofSeconds(100);
     private static final int COMMANDS = 64;
 
-    /** So much that the log has several segments, and its first one goes. */
+    /** Commands are large enough that the log has several segments, and compaction deletes the first. */
     private static final int COMMAND_BYTES = 4 << 10;
 
     private final Path directory;
@@ -43,7 +43,7 @@ final class LargeSnapshotProcess {
         }
     }
 
-    /** A node, its group and the state in it. */
+    /** A running node with its Raft group and state machine. */
     private record Running(RaftNode node, RaftGroup<Long> group, LargeState state) implements AutoCloseable {
         @Override
         public void close() {
@@ -51,7 +51,7 @@ final class LargeSnapshotProcess {
         }
     }
 
-    /** Arguments: where; {@code on-disk} or {@code streaming}; how many blocks. */
+    /** Takes three arguments: the data directory, {@code on-disk} or {@code streaming}, and the number of blocks. */
     public static void main(String[] args) throws Exception {
         new LargeSnapshotProcess(Path.of(args[0]), args[1].equals("on-disk")).run(Long.parseLong(args[2]));
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A snapshot that is far larger than the memory of who writes, sends, receives and restores it. */
+/** Tests a snapshot that is far larger than the heap of the process that writes, sends, receives and restores it. */
 @Timeout(240)
 @Tag("extended")
 class LargeSnapshotTest {

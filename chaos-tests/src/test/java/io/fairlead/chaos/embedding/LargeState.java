@@ -17,15 +17,15 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A state far larger than the memory: every command, whose first long says by how many blocks, makes it larger. Every
- * block can be told from every other, so that whoever reads the state knows whether it is whole.
+ * A state machine whose state is far larger than the heap. Each command appends the number of blocks given in its first
+ * long. Every block has distinct content, so corruption can be detected.
  */
 abstract sealed class LargeState implements StateMachine<Long> {
     static final int BLOCK_BYTES = 64 << 10;
 
     volatile long blocks;
 
-    /** Fills a block with what belongs there. */
+    /** Fills a buffer with the expected content of the block with the given number. */
     static void fill(ByteBuffer block, long number) {
         block.clear();
         for (long i = 0; block.hasRemaining(); i++) {
@@ -34,7 +34,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
         block.flip();
     }
 
-    /** Reads blocks to the end of a stream and answers how many there are. */
+    /** Verifies all blocks in a stream, and returns their number. */
     static long verify(InputStream in) throws IOException {
         ByteBuffer expected = ByteBuffer.allocate(BLOCK_BYTES);
         byte[] found = new byte[BLOCK_BYTES];
@@ -48,12 +48,12 @@ abstract sealed class LargeState implements StateMachine<Long> {
         return number;
     }
 
-    /** Kept in memory, in as few bytes as such a state can be: each of its blocks is made when it is asked for. */
+    /** Keeps only the block count in memory, and generates the blocks while it writes a snapshot. */
     static final class Streaming extends LargeState {
         @Override
         public Long apply(Command command) {
             long grown = blocks + command.payload().getLong();
-            blocks = grown; // Only the applier writes; others only look.
+            blocks = grown; // Only the applier thread writes this field.
             return grown;
         }
 
@@ -75,7 +75,9 @@ abstract sealed class LargeState implements StateMachine<Long> {
         }
     }
 
-    /** Keeps itself in a file that only grows; another one says how much of it counts, and up to which command. */
+    /**
+     * Stores the blocks in an append-only file. A metadata file holds the number of valid blocks and the applied index.
+     */
     static final class OnDisk extends LargeState {
         private final Path data;
         private final Path note;
@@ -133,7 +135,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
             return durableIndex;
         }
 
-        /** What was written once does not change: a length is all there is to freeze. */
+        /** Captures only the block count, because written blocks never change. */
         @Override
         public Snapshot snapshot() {
             long frozen = blocks;

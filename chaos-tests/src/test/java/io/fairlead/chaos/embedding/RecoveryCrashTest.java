@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A recovery from a disaster that is cut short by a crash, in the place of whatever operation of the disk, leaves the old
- * state or becomes the new one, in all groups alike; and so does one whose disk fails.
+ * Tests that disaster recovery is atomic. After a crash or I/O error at any disk operation, either all groups have the
+ * old state or all have the new one.
  */
 @Timeout(240)
 @Tag("extended")
@@ -88,7 +88,7 @@ class RecoveryCrashTest {
         }
     }
 
-    /** A life in which something happens instead of the n-th operation that changes the disk. */
+    /** Mounts the disk so that its n-th modifying operation crashes or fails. */
     private Disk mount(long n, boolean crash) {
         operations = 0;
         return disk.mount((operation, path, bytes) -> {
@@ -138,7 +138,10 @@ class RecoveryCrashTest {
         assertThat(old).as("crashes before the point of no return").isBetween(1, (int) all * OUTCOMES - 1);
     }
 
-    /** Crashes at an operation, then at every one of the next opening; answers whether the old state was left. */
+    /**
+     * Crashes the recovery at operation {@code n}, and then the next start at each of its operations. Returns whether
+     * the old state remained.
+     */
     private boolean crashAt(long n, long seed) throws IOException {
         for (long again = 1; ; again++) {
             restoreDisk(seed);
@@ -170,7 +173,7 @@ class RecoveryCrashTest {
             Disk failing = mount(n, false);
             try {
                 recover(failing);
-                isNew(); // Only the lock's or a closing file's trouble can be passed over.
+                isNew(); // Recovery may ignore only errors from the lock or from closing a file.
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining("failed");
             }
@@ -187,7 +190,9 @@ class RecoveryCrashTest {
         }
     }
 
-    /** Every group has everything it had, and one entry more, which says who votes. */
+    /**
+     * Asserts that every group has its old log plus one configuration entry, which makes the survivor the only voter.
+     */
     private void isNew() throws IOException {
         Survivor now = Survivor.in(mount(Long.MAX_VALUE, true));
         assertThat(now.clusterId()).isEqualTo(NEW_CLUSTER);

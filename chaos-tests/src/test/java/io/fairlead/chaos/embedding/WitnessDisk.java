@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A real disk that remembers which marked values have been synced: a value counts from the sync after its write on. */
+/** Wraps a real disk, and records which marked 64-bit values have been written and then synced. */
 final class WitnessDisk extends WrappedDisk {
-    /** The upper half of every marked value. */
+    /** The upper 32 bits that mark a value as one to track. */
     static final long MARK = 0x5EED_C0DE_0000_0000L;
 
     final Set<Long> synced = ConcurrentHashMap.newKeySet();

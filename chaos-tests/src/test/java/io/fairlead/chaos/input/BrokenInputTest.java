@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever comes, decoders read it or say no, soon and in little memory. {@code -Dseed=N} repeats one input. */
+/** Tests that decoders accept or reject any input within time and memory limits. {@code -Dseed=N} repeats one input. */
 @Tag("extended")
 class BrokenInputTest {
     private static final int INPUTS = Integer.getInteger("inputs", 100);
@@ -31,7 +31,7 @@ class BrokenInputTest {
         }
     }
 
-    /** Otherwise all broken input would be refused at its first byte. */
+    /** The samples must be valid. Otherwise their mutations would all be rejected early, and would test little. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("decoders")
     void is_made_of_whole_input(Decoder decoder) throws Exception {

@@ -8,33 +8,33 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that reads bytes of others.
+ * A fuzz target: a decoder of external input.
  *
- * @param name what tests call it
- * @param samples what it reads well, one of each kind; broken input is made of them
- * @param refusal how it says that something is not for it, and why
- * @param reading how it reads
+ * @param name the name in test reports
+ * @param samples one valid input of each kind, from which mutations are made
+ * @param refusal the exception type with which the decoder rejects invalid input
+ * @param reading the function that decodes an input
  */
 public record Decoder(String name, List<byte[]> samples, Class<? extends Exception> refusal, Reading reading) {
-    /** Reads an input. */
+    /** Decodes one input from a byte array. */
     @FunctionalInterface
     public interface Reading {
         /**
-         * {@return what was read, written again, so that it can be read once more; null if nobody writes it}
+         * {@return the decoded value encoded again, for a round-trip check; null if the format has no encoder}
          *
-         * @param input belongs to the reader
+         * @param input the bytes to decode, which this method may modify
          */
         byte @Nullable [] read(byte[] input) throws Exception;
     }
 
-    /** Reads a file. */
+    /** Decodes one input from a file. */
     @FunctionalInterface
     public interface FileReading {
-        /** Reads it; it is gone afterwards. */
+        /** Decodes a temporary file, which is deleted afterwards. */
         void read(Path file) throws Exception;
     }
 
-    /** A decoder of texts. */
+    /** Creates a fuzz target whose samples are text. */
     public static Decoder ofText(String name, Class<? extends Exception> refusal, Reading reading, String... samples) {
         return new Decoder(
                 name,
@@ -45,7 +45,7 @@ public record Decoder(String name, List<byte[]> samples, Class<? extends Excepti
                 reading);
     }
 
-    /** Reads what a file has. */
+    /** Adapts a file decoder by writing each input to a temporary file. */
     public static Reading inFile(FileReading reading) {
         return input -> {
             Path file = Files.createTempFile("input", "");

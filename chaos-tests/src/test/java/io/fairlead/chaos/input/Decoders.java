@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/** All decoders of ours, from the peers' connections to the files that a member is started with. */
+/** Lists all fuzz targets, from the peer protocol to configuration files. */
 final class Decoders {
     static final List<Decoder> ALL = Stream.<Callable<List<Decoder>>>of(
                     PeerInput::decoders,

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * Lets Jazzer look for broken input: it changes what it has so that ever more of our code is reached. The first byte of an
- * input says which decoder it is for. {@code ./mvnw verify -Pfuzz}, as CONTRIBUTING.md has it.
+ * The entry point for coverage-guided fuzzing with Jazzer. The first byte of an input selects the decoder. Run it with
+ * {@code ./mvnw verify -Pfuzz}; see CONTRIBUTING.md.
  */
 public final class Fuzzing {
     private static final List<Decoder> DECODERS = Decoders.ALL.stream()
@@ -19,9 +19,10 @@ public final class Fuzzing {
 
     private Fuzzing() {}
 
-    /** Called once by Jazzer, before it reads the inputs that it begins with. */
+    /** Writes the seed corpus. Jazzer calls this method once, before it reads the corpus. */
     public static void fuzzerInitialize() throws IOException, ReflectiveOperationException {
-        // Jazzer reports every other connection as a finding. Only the fuzz profile has its classes.
+        // Allow connections to the test member; Jazzer reports any others. Reflection is needed because only the fuzz
+        // profile has Jazzer's classes.
         BiPredicate<String, Integer> isAllowed = FuzzedMember::isOwnAddress;
         Class.forName("com.code_intelligence.jazzer.api.BugDetectors")
                 .getMethod("allowNetworkConnections", BiPredicate.class)
@@ -39,7 +40,7 @@ public final class Fuzzing {
         }
     }
 
-    /** Called by Jazzer, again and again. */
+    /** Decodes one input. Jazzer calls this method for each input that it generates. */
     public static void fuzzerTestOneInput(byte[] input) {
         if (input.length > 0) {
             Decoder decoder = DECODERS.get((input[0] & 0xFF) % DECODERS.size());

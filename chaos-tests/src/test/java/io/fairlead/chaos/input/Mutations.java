@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Makes broken input of whole one: cut, with bits flipped, with numbers that lie, with parts that come again and again, in
- * each other or one behind the other.
+ * Generates malformed input from valid samples by truncating them, flipping bits, inserting extreme numbers, and
+ * repeating or nesting parts.
  */
 public final class Mutations {
     private static final int MAX_BYTES = 256 << 10;
@@ -28,20 +28,20 @@ public final class Mutations {
         Long.MIN_VALUE
     };
 
-    /** What many forget that it can come alone. */
+    /** Degenerate inputs that parsers often fail to handle. */
     private static final List<String> ODDITIES =
             List.of("", " ", "\0", "null", "{}", "[]", "[null]", "0", "\"\"", "<a/>");
 
     private final List<byte[]> samples;
     private final Random random;
 
-    /** Made of these, by chance. */
+    /** Creates a generator of random mutations of the given samples. */
     public Mutations(List<byte[]> samples, Random random) {
         this.samples = samples;
         this.random = random;
     }
 
-    /** The next one: some are almost whole, and get far. */
+    /** Returns the next mutated input. Some inputs are nearly valid, and so reach deep into the decoder. */
     public byte[] next() {
         byte[] input = sample();
         for (int i = random.nextInt(4); i >= 0; i--) {
@@ -82,7 +82,7 @@ public final class Mutations {
         return input;
     }
 
-    /** A length or a number of any width, in either order of bytes, or as protobuf has it. */
+    /** Writes a boundary value into the input, as an integer of random width and byte order or as a protobuf varint. */
     private byte[] withNumber(byte[] input, int at) {
         long number = NUMBERS[random.nextInt(NUMBERS.length)];
         int width = 1 << random.nextInt(4);
@@ -97,7 +97,7 @@ public final class Mutations {
         return input;
     }
 
-    /** A part comes often. */
+    /** Repeats a range of the input a random number of times. */
     private byte[] repeated(byte[] input, int from, int to) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(input, 0, from);
@@ -108,7 +108,10 @@ public final class Mutations {
         return out.toByteArray();
     }
 
-    /** What stands around the middle comes around it often: begins and ends of something that has itself in it. */
+    /**
+     * Repeats the bytes on both sides of a range, which produces deep nesting if they are opening and closing
+     * delimiters.
+     */
     private byte[] nested(byte[] input, int from, int to) {
         int end = Math.min(input.length, to + random.nextInt(8));
         int begin = from - random.nextInt(Math.min(from, 8) + 1);
@@ -126,7 +129,7 @@ public final class Mutations {
         return out.toByteArray();
     }
 
-    /** All of it is a field of a protobuf message, which is a field of one, and so on. */
+    /** Wraps the input in a random number of nested protobuf fields. */
     private byte[] wrapped(byte[] input) {
         byte[] message = input;
         byte tag = (byte) (((1 + random.nextInt(15)) << 3) | 2);

@@ -8,10 +8,10 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives an input to a decoder, and demands what holds for any: it is read, or refused in the way that is declared, within a
- * time and memory that go by its size; and what was read is the same when it is written and read again.
+ * Checks a decoder on one input. The decoder must accept the input or throw its declared exception, within CPU and
+ * allocation limits that grow with the input size. A decoded value must survive a round trip.
  *
- * <p><b>Threads:</b> any; what a thread has used is all that counts, so a busy machine changes nothing.
+ * <p><b>Threads:</b> any. Only the calling thread's usage is measured, so other load does not affect the result.
  */
 final class Trial {
     private static final long MAX_NANOS = 400_000_000;
@@ -30,11 +30,11 @@ final class Trial {
         this.input = input;
     }
 
-    /** Throws an {@link AssertionError} that says what the decoder did. */
+    /** Runs a decoder on an input, and throws an {@link AssertionError} if it misbehaves. */
     static void run(Decoder decoder, byte[] input) {
         Trial trial = new Trial(decoder, input);
         String excess = trial.excess();
-        if (excess != null && trial.excess() != null) { // The first time it may have loaded classes.
+        if (excess != null && trial.excess() != null) { // Measure twice, because the first run may load classes.
             throw trial.failure(excess, null);
         }
         byte[] written = trial.read(input);

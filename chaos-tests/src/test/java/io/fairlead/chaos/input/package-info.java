@@ -1,8 +1,8 @@
 /**
- * Broken input for every decoder that reads bytes of others: {@link io.fairlead.chaos.input.Decoders} says which there
- * are. Decoders that only their package can see are handed out by a class of that name beside them.
+ * Fuzz tests for every decoder of external input. {@link io.fairlead.chaos.input.Decoders} lists them. Package-private
+ * decoders are exposed by an {@code ...Input} class in their own package.
  *
- * <p>Belongs to the thread of a test.
+ * <p>These classes are used only by the test thread.
  */
 @NullMarked
 package io.fairlead.chaos.input;

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Five accounts with a hundred each, and transfers between them. */
+/** An example state machine that transfers money between five accounts, each with an initial balance of 100. */
 class Bank implements StateMachine<Boolean> {
     static final int ACCOUNTS = 5;
 
@@ -21,7 +21,7 @@ class Bank implements StateMachine<Boolean> {
         return ByteBuffer.allocate(24).putLong(from).putLong(to).putLong(amount).flip();
     }
 
-    /** Tells if there was enough to transfer. */
+    /** Applies a transfer, and returns false if the balance is insufficient. */
     @Override
     public Boolean apply(Command command) {
         ByteBuffer payload = command.payload().duplicate();
@@ -44,7 +44,7 @@ class Bank implements StateMachine<Boolean> {
         return total;
     }
 
-    /** A copy, so that it does not change any more. */
+    /** Returns an immutable copy of the balances. */
     List<Long> accounts() {
         List<Long> accounts = new ArrayList<>();
         for (long balance : balances) {

@@ -18,12 +18,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** State machines with the defects that state machines have. */
+/** Tests that the test kit detects typical state machine bugs. */
 class RaftSimulationExtensionTest {
     private static final Scenario.Limits RESTARTS =
             new Scenario.Limits(3, 3, Set.of(FaultKind.PROC_CRASH, FaultKind.SNAPSHOT, FaultKind.PART_ISOLATE));
 
-    /** Forgets one account when it comes back from a snapshot. */
+    /** A faulty bank that loses one account's balance when it restores a snapshot. */
     private static final class Forgetful extends Bank {
         @Override
         public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
@@ -32,7 +32,7 @@ class RaftSimulationExtensionTest {
         }
     }
 
-    /** Has its own idea of every hundredth transfer. */
+    /** A nondeterministic bank that skips every 100th transfer, counted across all members. */
     private static final class Moody extends Bank {
         private final AtomicLong mood;
 
@@ -46,7 +46,7 @@ class RaftSimulationExtensionTest {
         }
     }
 
-    /** Says yes whatever happened. */
+    /** A faulty bank that reports success even for a failed transfer. */
     private static final class Polite extends Bank {
         @Override
         public Boolean apply(Command command) {

@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The key-value store on simulated members, each with a RocksDB of its own, under all faults; each seed run twice. {@code
- * -Dstore.seeds=N} runs more of them, {@code -Dstore.start=S} begins elsewhere. {@code chaos-tests/bin/chaos simulate
- * --store kv} tells more about a seed that fails.
+ * Simulates the key-value store under all faults, with a real RocksDB per member, and runs each seed twice.
+ * {@code -Dstore.seeds=N} sets the number of seeds and {@code -Dstore.start=S} the first. Use
+ * {@code chaos-tests/bin/chaos simulate --store kv} to investigate a failing seed.
  */
 @Tag("extended")
 class StoreSimulationTest {

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A disk whose power goes, or that fails, in place of the n-th operation that changes it. */
+/** Injects a power loss or an I/O error at the n-th modifying operation of a simulated disk. */
 final class Crashes {
-    /** What happens in the operation's place. */
+    /** The fault that replaces the chosen disk operation. */
     enum Event {
         CRASH,
         ERROR
@@ -27,12 +27,12 @@ final class Crashes {
         disk = new SimDisk(Randomness.of(seed, "disk"));
     }
 
-    /** A life in which nothing happens. */
+    /** Mounts the disk for a process run without faults. */
     Disk mount() {
         return mount(Long.MAX_VALUE, Event.CRASH);
     }
 
-    /** A life in which something happens instead of the n-th operation, counted from 1. */
+    /** Mounts the disk so that a fault replaces its n-th modifying operation, counted from 1. */
     Disk mount(long n, Event what) {
         left = n;
         event = what;
@@ -69,13 +69,13 @@ final class Crashes {
         return writtenBytes;
     }
 
-    /** Steps that fill, cut, reset, compact and reopen a log of small segments. */
+    /** Generates random steps that append to, truncate, reset, compact and reopen a log with small segments. */
     static List<DrivenLog.Step> script(long seed, int length) {
         Randomness random = Randomness.of(seed, "script");
         DrivenLog.Kind[] kinds = DrivenLog.Kind.values();
         List<DrivenLog.Step> steps = new ArrayList<>();
         for (int i = 0; i < length; i++) {
-            // Every other step adds entries, and every third one syncs, or there would be little to lose.
+            // About half of the steps append and a third sync, so that a crash has data to lose.
             DrivenLog.Kind kind = random.chance(0.4)
                     ? random.chance(0.7) ? DrivenLog.Kind.APPEND : DrivenLog.Kind.APPEND_MUCH
                     : random.chance(0.4) ? DrivenLog.Kind.SYNC : kinds[(int) random.below(kinds.length)];

@@ -21,13 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A log and snapshots on a disk, worked by steps, and the model of what must be there. */
+/** Executes test steps on a real log and snapshot store, and keeps a model of their expected content. */
 final class DrivenLog {
     static final LogSettings SETTINGS = new LogSettings(2048, 1 << 20, 1, 1, 2, 7);
     static final String DIRECTORY = "log";
     private static final String SNAPSHOTS = "snapshots";
 
-    /** Something to do with a log. */
+    /** The log operations that a test step can perform. */
     enum Kind {
         APPEND,
         APPEND_MUCH,
@@ -41,7 +41,7 @@ final class DrivenLog {
         REOPEN
     }
 
-    /** What to do, and how much of it. */
+    /** A log operation, with a number that determines its size or position. */
     record Step(Kind kind, int amount) {}
 
     final LogModel model = new LogModel();
@@ -57,7 +57,7 @@ final class DrivenLog {
         this.disk = disk;
     }
 
-    /** Opens what is on this disk, and checks it. */
+    /** Opens the log and snapshots on a disk, and checks them against the model. */
     void open(Disk nextLife) throws IOException {
         disk = nextLife;
         SnapshotStore openedSnapshots = new FileStores().openSnapshots(disk, SNAPSHOTS);
@@ -86,7 +86,7 @@ final class DrivenLog {
         return java.util.Objects.requireNonNull(log);
     }
 
-    /** Whether append and sync are refused without touching the disk. */
+    /** Attempts an append and a sync, and returns true if the log rejects both. */
     boolean refusesWrites() {
         try {
             log().append(new Write(null, 0, List.of(), new HardState(term + 1, 0, 0)));

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files of a directory as bytes, to be changed and put on a disk again. */
+/** Copies the files of a directory to byte arrays and back, so that tests can corrupt them. */
 final class Images {
     private Images() {}
 
@@ -27,7 +27,7 @@ final class Images {
         return files;
     }
 
-    /** A disk with nothing but these files, all of them durable. */
+    /** Creates a simulated disk that contains only the given files, all synced. */
     static Disk disk(String directory, Map<String, byte[]> files) throws IOException {
         Disk disk = new SimDisk(Randomness.of(1, "disk")).mount((operation, path, bytes) -> {});
         disk.createDirectories(directory);

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever operation of the disk a crash or an error takes the place of, what was acknowledged is there afterwards: in
- * the middle of append, roll, truncate, reset, compact, recycle, snapshot publication, close, and of recovery itself.
+ * Tests that synced data survives a crash or I/O error at any disk operation: during an append, segment roll,
+ * truncation, reset, compaction, segment reuse, snapshot publication, close, or recovery itself.
  */
 @Tag("extended")
 class LogCrashTest {
@@ -35,7 +35,9 @@ class LogCrashTest {
         }
     }
 
-    /** Crashes at an operation, then again at every operation of the recovery that follows, then looks. */
+    /**
+     * Crashes at operation {@code n}, then at each operation of the following recovery, and checks the log each time.
+     */
     private static void crashAt(long n, long seed, List<Step> steps) throws IOException {
         long again = 1;
         boolean crashed = true;
@@ -93,7 +95,10 @@ class LogCrashTest {
         }
     }
 
-    /** Errors of what runs in the background are survived; after any other the log takes nothing any more. */
+    /**
+     * Runs the steps, and returns whether an I/O error stopped them. The log tolerates errors in background work, but
+     * must reject writes after a failed append or sync.
+     */
     private static boolean runUntilError(DrivenLog driven, Crashes crashes, long n, List<Step> steps) {
         Step under = new Step(Kind.REOPEN, 0);
         try {

@@ -28,20 +28,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever byte of a log is changed or cut off, it is never opened as if nothing had happened with less in it than was
- * acknowledged: either all is there, or the damage is described.
+ * Tests that corruption or truncation of a log file never loses acknowledged data silently. The log either recovers all
+ * data or reports the corruption.
  */
 @Tag("extended")
 class LogDamageTest {
     private static final String DIRECTORY = "log";
     private static final LogSettings SETTINGS = new LogSettings(700, 1 << 20, 1, 1, 2, 7);
 
-    /** Every content that the log has had after a sync, the newest last. */
+    /** The log's content after each sync, oldest first. */
     private final List<Content> history = new ArrayList<>(List.of(Content.EMPTY));
 
     private final Map<String, byte[]> files = new TreeMap<>();
 
-    /** A log of several segments, one of them in a recycled file, with votes, a truncation and a reset. */
+    /** Writes a log with several segments, one in a recycled file, including votes, a truncation and a reset. */
     private void write(boolean close) throws IOException {
         Disk disk = Images.disk(DIRECTORY, Map.of());
         SegmentedLog log = SegmentedLog.open(disk, DIRECTORY, SETTINGS);
@@ -135,7 +135,7 @@ class LogDamageTest {
         }
     }
 
-    /** Every sector of the last write is as it was, new, zero or rubbish. */
+    /** Tries every combination of old data, new data, zeros and garbage in the sectors of the last write. */
     @Test
     void a_write_torn_anywhere_is_cut_off() throws IOException {
         LogSettings settings = new LogSettings(8192, 1 << 20, 1, 1, 2, 7);
@@ -172,7 +172,7 @@ class LogDamageTest {
         }
     }
 
-    /** Opens the log with one file changed and checks what it says; answers whether damage was found. */
+    /** Opens the log with one modified file and checks the recovered state. Returns whether corruption was reported. */
     private boolean open(String file, byte[] changed, boolean closed, String what) throws IOException {
         Map<String, byte[]> image = new TreeMap<>(files);
         image.put(file, changed);
@@ -201,7 +201,10 @@ class LogDamageTest {
         }
     }
 
-    /** The last batch of a log that was not closed may be gone without a trace. */
+    /**
+     * Returns whether the corruption report omits only the last batch of a log that was not closed. The loss of that
+     * batch cannot be detected.
+     */
     private boolean isLastOfUnclosed(boolean closed, Damage damage) {
         return !closed
                 && damage.lastIndex() >= history.get(history.size() - 2).last().index();

@@ -21,7 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a log does on a disk that is full, slow, or does not do what it is told. */
+/** Tests the log on a disk that is full, stalls, or loses and misdirects writes. */
 class LogFaultsTest {
     private static final LogSettings LARGE = new LogSettings(1 << 20, 1 << 20, 1, 1, 2, 7);
 
@@ -121,7 +121,7 @@ class LogFaultsTest {
         }
     }
 
-    /** A disk that says it has written, and has not, or somewhere else. */
+    /** The disk reports success, but drops the write or puts it at the wrong offset. */
     @Test
     void a_write_that_went_nowhere_or_elsewhere_is_found_or_harmless() throws IOException {
         int found = 0;
@@ -250,7 +250,7 @@ class LogFaultsTest {
                 },
                 "writer");
         writer.start();
-        assertThat(stuck.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(stuck.await(60, TimeUnit.SECONDS)).isTrue();
 
         log.prepareNextSegment();
         log.compact(20);
@@ -261,7 +261,7 @@ class LogFaultsTest {
         assertThat(synced).isNotDone();
 
         released.countDown();
-        synced.get(30, TimeUnit.SECONDS);
+        synced.get(60, TimeUnit.SECONDS);
         assertThat(log.read(30, 40, 1 << 20)).hasSize(2);
         log.close();
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process is killed with SIGKILL in the middle of writing, on the real file system, again and again. */
+/** Repeatedly kills a process with SIGKILL while it writes a log on the real file system. */
 @Tag("extended")
 class LogKillTest {
     private static final int KILLS = Integer.getInteger("kills", 6);
@@ -34,7 +34,7 @@ class LogKillTest {
         }
     }
 
-    /** Answers the last entry that the process has called durable. */
+    /** Runs and kills a writer process, and returns the last index that it reported as durable. */
     private long writeUntilKilled(int lines) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -52,7 +52,8 @@ class LogKillTest {
                 last = Long.parseLong(line);
                 seen++;
                 if (seen == lines) {
-                    process.toHandle().destroyForcibly(); // Unlike the process itself leaves its output readable.
+                    // Unlike Process.destroyForcibly, this leaves the output stream open.
+                    process.toHandle().destroyForcibly();
                 }
             }
             assertThat(seen).isGreaterThanOrEqualTo(lines);

@@ -13,11 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What a log must contain: everything that was synced, and of what was written behind it no more than a beginning.
- */
+/** Models what a log must contain after a crash: all synced writes, followed by any prefix of the unsynced ones. */
 final class LogModel {
-    /** A log's content after some write; entries as bytes, from {@code beforeFirst.index() + 1} on. */
+    /** The content of a log after a write. The entries start at index {@code beforeFirst.index() + 1}. */
     record Content(EntryId beforeFirst, List<Entry> entries, HardState hardState) {
         static final Content EMPTY = new Content(EntryId.ZERO, List.of(), HardState.INITIAL);
 
@@ -49,44 +47,44 @@ final class LogModel {
         }
     }
 
-    /** After the last sync, and after every write behind it. */
+    /** The contents that a crash may leave: the one at the last sync, and one for each later write. */
     private final List<Content> possible = new ArrayList<>(List.of(Content.EMPTY));
 
     private long compacted = 1;
 
-    /** The log as its writer sees it. */
+    /** Returns the log's content including unsynced writes. */
     Content newest() {
         return possible.get(possible.size() - 1);
     }
 
-    /** The log as far as it is certainly on disk. */
+    /** Returns the log's content at the last sync. */
     Content durable() {
         return possible.get(0);
     }
 
-    /** Called before the write. */
+    /** Records a write. Must be called before the write is passed to the log. */
     void writing(Write write) {
         possible.add(newest().after(write));
     }
 
-    /** Called after a sync. */
+    /** Records that a sync has made all writes durable. */
     void synced() {
         Content now = newest();
         possible.clear();
         possible.add(now);
     }
 
-    /** Called before a compaction. */
+    /** Records a compaction. Must be called before the log is compacted. */
     void compacting(long firstIndex) {
         compacted = firstIndex;
     }
 
-    /** Everything before this may be gone. */
+    /** Returns the index before which entries may have been compacted. */
     long compacted() {
         return compacted;
     }
 
-    /** Checks an opened log against this model, which from then on takes what was found for what is durable. */
+    /** Checks a recovered log against the model, and then treats the recovered content as durable. */
     void check(LogStore log) throws IOException {
         Recovered found = log.recovered();
         assertThat(found.damage()).isNull();
@@ -108,7 +106,8 @@ final class LogModel {
 
     private boolean contains(Content content, Recovered found, LogStore log) throws IOException {
         long first = found.beforeFirst().index() + 1;
-        if (first < content.beforeFirst().index() + 1) { // A reset has not been compacted away yet.
+        // Skip entries from before a log reset that are not yet compacted.
+        if (first < content.beforeFirst().index() + 1) {
             first = content.beforeFirst().index() + 1;
         }
         assertThat(first)
@@ -116,7 +115,7 @@ final class LogModel {
         return isSame(content, first, read(log, first)) && isSame(content, first, found.tail());
     }
 
-    /** Everything from {@code first} on. */
+    /** Reads all entries from index {@code first} to the end of the log. */
     static List<Entry> read(LogStore log, long first) throws IOException {
         List<Entry> all = new ArrayList<>();
         List<Entry> some = log.read(first, Long.MAX_VALUE, 700);

@@ -14,9 +14,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
 
-/** Any steps, over lives that end in any way: the log is what the model says. */
+/** Tests that the log matches its model after random operations, crashes, process exits and I/O errors. */
 class LogPropertyTest {
-    /** How a life ends. */
+    /** The ways in which a process run can end. */
     enum End {
         POWER_LOSS,
         PROCESS_EXIT,
@@ -24,11 +24,11 @@ class LogPropertyTest {
         ERROR_AND_POWER_LOSS
     }
 
-    /** What happens in a life, and after how many operations of the disk it ends. */
+    /** The steps of one process run, and the number of disk operations after which it ends. */
     record Life(List<Step> steps, long operations, End end) {}
 
     @Property(seed = "1", tries = 1000)
-    void a_log_is_what_was_written_to_it(@ForAll("lives") @Size(max = 6) List<Life> lives, @ForAll long seed)
+    void a_log_is_what_was_written_to_it(@ForAll("processRuns") @Size(max = 6) List<Life> lives, @ForAll long seed)
             throws IOException {
         Crashes crashes = new Crashes(seed);
         DrivenLog log = new DrivenLog(crashes.mount());
@@ -45,7 +45,7 @@ class LogPropertyTest {
             log.open(crashes.mount(life.operations, error ? Event.ERROR : Event.CRASH));
             log.run(life.steps);
         } catch (SimulatedCrash | IOException e) {
-            // That is how this life ends.
+            // The injected fault ends this process run, as intended.
         }
         if (life.end == End.POWER_LOSS || life.end == End.ERROR_AND_POWER_LOSS) {
             crashes.disk.crash();
@@ -54,7 +54,7 @@ class LogPropertyTest {
         }
     }
 
-    @Provide
+    @Provide("processRuns")
     Arbitrary<List<Life>> lives() {
         Arbitrary<Kind> kinds = Arbitraries.frequencyOf(
                 net.jqwik.api.Tuple.of(6, Arbitraries.of(Kind.APPEND, Kind.APPEND_MUCH)),

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A process that writes a log until it is killed, and says on its standard output what is durable. */
+/** A process that appends to a log until it is killed, and prints the last durable index after each sync. */
 final class LogWriterProcess {
     static final LogSettings SETTINGS = new LogSettings(96 << 10, 1 << 20, 1, 1, 2, 7);
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot of which any bit is wrong, or any part is missing, is as if it were not there: an older one counts. */
+/** Tests that a corrupt, truncated or incomplete snapshot is ignored in favor of an older one. */
 class SnapshotDamageTest {
     private static final String DIRECTORY = "snapshots";
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A disk whose files may behave differently from those of another one: the hooks are given that one's files. */
+/** Forwards to another disk. Subclasses can intercept reads, writes and syncs, and receive the underlying file. */
 public class WrappedDisk implements Disk {
     private final Disk real;
 

@@ -1,4 +1,4 @@
-/** Proofs of the log on a simulated disk and a real one. */
+/** Crash and corruption tests of the Raft log, on simulated and real disks. */
 @NullMarked
 package io.fairlead.chaos.log;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every order of events in small clusters, more than a million states in all. */
+/** Model-checks every order of events in small clusters, more than a million states in total. */
 @Tag("extended")
 class ExplorerTest {
     private static final long FAR_TOO_MANY = 20_000_000;

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Scripted scenarios: in each file commands, and behind each what the members then do. {@code -DupdateScripts=true} writes
- * what they do now; the difference is for a human to judge.
+ * Runs scripted scenarios. Each file contains commands, each followed by its expected output.
+ * {@code -DupdateScripts=true} rewrites the files with the actual output; review the diff afterwards.
  */
 class ScriptTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/scripts");
@@ -38,7 +38,10 @@ class ScriptTest {
         }
     }
 
-    /** Lines that are indented are answers; all others are commands, comments or empty. */
+    /**
+     * Runs a script, and returns it with the actual output. Indented lines are output; other lines are commands,
+     * comments or blank.
+     */
     private static String play(String script) {
         ScriptedCluster cluster = new ScriptedCluster();
         StringBuilder played = new StringBuilder();

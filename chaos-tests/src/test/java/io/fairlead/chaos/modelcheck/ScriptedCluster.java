@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A cluster of cores to which happens what a script says; tells in words what they do. */
+/** A cluster of consensus cores that executes script commands and describes the resulting events as text. */
 final class ScriptedCluster {
     private static final Pattern SPACES = Pattern.compile(" +");
     private static final Pattern COMMA = Pattern.compile(",");
@@ -42,7 +42,7 @@ final class ScriptedCluster {
     private long changes;
     private boolean quiet;
 
-    /** Carries out one line; answers what happened. */
+    /** Executes one script command, and returns its output. */
     String run(String line) {
         output.clear();
         List<String> words = SPACES.splitAsStream(line).toList();
@@ -104,7 +104,10 @@ final class ScriptedCluster {
         }
     }
 
-    /** The member's timer runs out. One that looks late at the clock takes it for a pause of its own, and looks again. */
+    /**
+     * Expires a member's timer. A follower treats a late tick as a process pause and restarts its timer, so the timer
+     * is then expired again.
+     */
     private void timeout(long id) {
         boolean late = now > member(id).server().nextDeadlineNanos();
         now = Math.max(now, member(id).server().nextDeadlineNanos());
@@ -211,7 +214,7 @@ final class ScriptedCluster {
         }
     }
 
-    /** Writes and delivers until nothing moves any more; messages are not told. */
+    /** Syncs writes and delivers messages until the cluster is idle, without printing the messages. */
     private void settle() {
         quiet = true;
         boolean moved = true;

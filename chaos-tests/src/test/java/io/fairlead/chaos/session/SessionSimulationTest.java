@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients with sessions on clusters under all faults, each seed run twice. {@code -Dsessions.seeds=N} runs more of them,
- * {@code -Dsessions.start=S} begins elsewhere. {@code chaos-tests/bin/chaos simulate --store sessions} tells more about a
- * seed that fails.
+ * Simulates clients with sessions under all faults, and runs each seed twice. {@code -Dsessions.seeds=N} sets the
+ * number of seeds and {@code -Dsessions.start=S} the first. Use {@code chaos-tests/bin/chaos simulate --store sessions}
+ * to investigate a failing seed.
  */
 @Tag("extended")
 class SessionSimulationTest {
@@ -36,12 +36,18 @@ class SessionSimulationTest {
     }
 
     /**
-     * 4000035: a snapshot that could not be made visible stayed open for ever. 300040208: a client that thinks for long
-     * did not come back for its answer in time. 2000002549, 2000003107: a client gave a new command the number of a refused
-     * one, which the group had forgotten by right. 2000008824: a client's sleep and patience were longer than the cluster's time
-     * to heal. 2000101124, 2000104599: behind a snapshot of its own a member deleted the one that it had just fetched, and stopped.
-     * 2000100397: a disk was lost that a voter counted on, unknown to the leader. 2000105507: the rest began while the leader
-     * was being removed.
+     * Runs seeds that cover these cases.
+     *
+     * <ul>
+     *   <li>4000035: a snapshot that cannot be published must be closed.
+     *   <li>300040208: a client with long pauses must fetch its result in time.
+     *   <li>2000002549, 2000003107: a new command reuses the sequence number of a rejected one, which the group has
+     *       already discarded.
+     *   <li>2000008824: a client's sleep and timeout exceed the cluster's recovery time.
+     *   <li>2000101124, 2000104599: a member that takes a snapshot must not delete one that it has just fetched.
+     *   <li>2000100397: a voter's quorum depends on a lost disk, without the leader knowing.
+     *   <li>2000105507: the idle phase starts while the leader is being removed.
+     * </ul>
      */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** What seeds found in the files of snapshots, as short as it can be told. */
+/** Minimal regression tests for snapshot storage bugs that the simulator can trigger. */
 class SnapshotsOnSimDiskTest {
     private static final byte[] STATE = "the state of a machine".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
@@ -107,7 +107,10 @@ class SnapshotsOnSimDiskTest {
         }
     }
 
-    /** A fetch is synced, noted and cannot get its name; has its name, but is not described; is new, and not synced. */
+    /**
+     * Fails three successive snapshot fetches: the first at the rename, the second at the metadata sync, and the third
+     * at the sync of the new data file.
+     */
     private final class FailingInTurn implements SimDisk.Hook {
         static final int FAILURES = 3;
         private int failures;
@@ -148,7 +151,7 @@ class SnapshotsOnSimDiskTest {
         assertThat(after.open(meta()).readAllBytes()).isEqualTo(STATE);
     }
 
-    /** Whatever the power takes away, what the member goes on with is what was fetched. */
+    /** Whichever unsynced writes are lost, the resumed transfer must produce an intact snapshot. */
     @Test
     void a_fetch_goes_on_behind_what_a_power_loss_has_left() throws IOException {
         byte[] content = new byte[20 << 20];

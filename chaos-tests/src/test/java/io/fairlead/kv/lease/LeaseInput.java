@@ -4,11 +4,11 @@ import io.fairlead.chaos.input.Decoder;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What members ask the leader about leases. */
+/** The fuzz target for the lease requests that members send to the leader. */
 public final class LeaseInput {
     private LeaseInput() {}
 
-    /** One for questions. */
+    /** Returns the fuzz target for lease requests. */
     public static List<Decoder> decoders() {
         byte[] question = new byte[1 + 2 * 9];
         question[0] = 1;

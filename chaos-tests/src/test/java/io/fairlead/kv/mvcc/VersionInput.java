@@ -1,10 +1,10 @@
 package io.fairlead.kv.mvcc;
 
-/** Reads versions of keys as the store does. */
+/** Exposes the store's decoder of key versions to the fuzz tests. */
 public final class VersionInput {
     private VersionInput() {}
 
-    /** Reads one; with and without its value it has its parts where it says. */
+    /** Decodes and re-encodes a key version, and checks that the decoded parts are not larger than the input. */
     public static byte[] read(byte[] input) {
         StoredVersion version = new StoredVersion();
         version.read(input, 0, input.length, 0, false);

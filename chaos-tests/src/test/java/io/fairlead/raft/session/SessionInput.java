@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What groups with sessions have in their logs and snapshots. */
+/** Fuzz targets for the session data in logs and snapshots. */
 public final class SessionInput {
     private static final TableFormat<String> FORMAT = new TableFormat<>(ResultCodec.STRING);
 
     private SessionInput() {}
 
-    /** One for commands, one for tables. */
+    /** Returns fuzz targets for session commands and the session table. */
     public static List<Decoder> decoders() throws IOException {
         ByteBuffer command = ByteBuffer.wrap(new byte[] {1, 2, 3});
         return List.of(

@@ -21,15 +21,15 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * What members keep on their disks. Where a checksum covers all, it is made right again: what is behind it must not rely on
- * it alone. Logs with flipped bits are the matter of {@code LogDamageTest}.
+ * Fuzz targets for the log and snapshot file formats. Checksums are recomputed after mutation, because decoders must
+ * not rely on them alone. {@code LogCorruptionTest} covers flipped bits in logs.
  */
 public final class StorageInput {
     private static final int SALT = 7;
 
     private StorageInput() {}
 
-    /** One for each kind of file. */
+    /** Returns a fuzz target for each storage format. */
     public static List<Decoder> decoders() throws IOException {
         return List.of(
                 new Decoder("log: a batch", List.of(batch()), IllegalArgumentException.class, StorageInput::readBatch),
@@ -63,7 +63,7 @@ public final class StorageInput {
         return (int) crc.getValue();
     }
 
-    /** The flags, and then the body. */
+    /** Returns a sample log batch, as its flags byte followed by its body. */
     private static byte[] batch() {
         Entry entry = Entry.proposal(EntryKind.COMMAND, 3, 4, ByteBuffer.wrap(new byte[100]));
         Write write = new Write(new EntryId(2, 3), 4, List.of(entry.stamp(2, 4)), new HardState(2, 1, 3));

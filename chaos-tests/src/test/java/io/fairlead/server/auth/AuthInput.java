@@ -13,14 +13,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 
-/** Tokens that clients show. */
+/** Fuzz targets for authentication tokens. */
 public final class AuthInput {
     private static final User ANN =
             User.newBuilder().setName(ByteString.copyFromUtf8("ann")).build();
 
     private AuthInput() {}
 
-    /** One for each kind of token. */
+    /** Returns fuzz targets for simple tokens and JWTs. */
     public static List<Decoder> decoders() throws IOException {
         Path secret = Files.createTempFile("secret", "");
         try {

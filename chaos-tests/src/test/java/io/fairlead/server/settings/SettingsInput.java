@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a member is started with. */
+/** Fuzz targets for the server's startup settings. */
 public final class SettingsInput {
-    /** Nobody types more. */
+    /** The maximum number of command-line arguments to generate. Real command lines are shorter. */
     private static final int MAX_WORDS = 100;
 
     private SettingsInput() {}
 
-    /** One for the file, one for flags and variables. */
+    /** Returns fuzz targets for the configuration file, flags and environment variables. */
     public static List<Decoder> decoders() {
         return List.of(
                 Decoder.ofText(

@@ -7,11 +7,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 
-/** Files of certificates and keys. */
+/** The fuzz target for PEM files. */
 public final class TlsInput {
     private TlsInput() {}
 
-    /** One for all of them. */
+    /** Returns the fuzz target for PEM private keys. */
     public static List<Decoder> decoders() throws NoSuchAlgorithmException {
         byte[] key = KeyPairGenerator.getInstance("EC")
                 .generateKeyPair()

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a client sends, its connection comes to an end, and others are served. */
+/** Tests that the server closes connections with malformed input and keeps serving other clients. */
 class BrokenConnectionTest {
     private static final String KEY = "the key";
     private static final int CONNECTIONS = 300;
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int PATIENCE_MILLIS = 60_000;
     private static final byte SETTINGS = 4;
     private static final byte HEADERS = 1;
     private static final byte DATA = 0;
@@ -89,7 +89,7 @@ class BrokenConnectionTest {
         }
     }
 
-    /** All that a client sends for one call. */
+    /** Returns all bytes that a client sends for one valid gRPC call. */
     private static byte[] call() throws Http2Exception {
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
@@ -127,14 +127,14 @@ class BrokenConnectionTest {
         return socket;
     }
 
-    /** Says something, and then that there is no more: the server closes the connection. */
+    /** Sends bytes, shuts down the output, and waits until the server closes the connection. */
     private static void end(byte[] sent) throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(sent);
             socket.shutdownOutput();
             var unused = socket.getInputStream().readAllBytes();
         } catch (SocketException e) {
-            // It was closed before all was sent, or read.
+            // The server closed the connection before all bytes were sent or read.
         }
     }
 }

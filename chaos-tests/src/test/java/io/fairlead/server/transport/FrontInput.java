@@ -5,13 +5,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 
-/** What gRPC's clients send in the frames of HTTP/2. */
+/** The fuzz target for gRPC message framing in HTTP/2 data frames. */
 public final class FrontInput {
     private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
     private FrontInput() {}
 
-    /** One for the messages of a call. */
+    /** Returns the fuzz target for the messages of a gRPC call. */
     public static List<Decoder> decoders() {
         byte[] two = {0, 0, 0, 0, 3, 1, 2, 3, 0, 0, 0, 0, 1, 7};
         return List.of(new Decoder("gRPC: messages of a call", List.of(two), IllegalArgumentException.class, input -> {

@@ -36,14 +36,17 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** What members send each other. The checksums are always right: a peer that lies knows how to make them. */
+/**
+ * Fuzz targets for the peer protocol. Mutated frames get valid checksums, because a malicious peer can compute them
+ * too.
+ */
 public final class PeerInput {
     private static final int MAX_FRAME_BYTES = 1 << 20;
     private static final long GROUP = 5;
 
     private PeerInput() {}
 
-    /** One for the frames of the handshake in either direction, one for those behind it, and one for any bytes. */
+    /** Returns fuzz targets for handshake requests, handshake responses, Raft messages and raw bytes. */
     public static List<Decoder> decoders() {
         return List.of(
                 new Decoder(
@@ -112,7 +115,7 @@ public final class PeerInput {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Without the magic, length and checksum that stand in front of it. */
+    /** Encodes a frame, and returns it without the leading magic number, length and checksum. */
     private static byte[] body(Consumer<ByteBuf> encoding) {
         ByteBuf frame = Unpooled.buffer();
         encoding.accept(frame);
@@ -139,12 +142,15 @@ public final class PeerInput {
         Object[] decoded = new Object[1];
         new FrameAssembler(MAX_FRAME_BYTES)
                 .read(framed(body, payloadBytes(body)), frame -> decoded[0] = decoding.apply(frame));
-        @SuppressWarnings("unchecked") // There is one frame, which was decoded.
+        @SuppressWarnings("unchecked") // The array holds the decoded value of the only frame.
         T result = (T) decoded[0];
         return result;
     }
 
-    /** Entries and parts of snapshots have checksums of their own: that of the frame is for what stands before them. */
+    /**
+     * Wraps a body in a frame. The frame's checksum excludes entries and snapshot chunks, which have their own
+     * checksums.
+     */
     private static ByteBuf framed(byte[] body, int payloadBytes) {
         CRC32C crc = new CRC32C();
         crc.update(body, 0, body.length - payloadBytes);

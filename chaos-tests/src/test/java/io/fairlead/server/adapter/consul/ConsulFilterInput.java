@@ -8,11 +8,11 @@ import io.fairlead.server.api.http.WebInput;
 import java.util.List;
 import java.util.Map;
 
-/** Filter expressions, evaluated against a registered service. */
+/** The fuzz target for Consul filter expressions, which are evaluated against a registered service. */
 public final class ConsulFilterInput {
     private ConsulFilterInput() {}
 
-    /** The samples use every operator and every kind of selector. */
+    /** Returns the fuzz target for filters. Its samples use every operator and every kind of selector. */
     public static List<Decoder> decoders() {
         return List.of(
                 FuzzedMember.ofText(

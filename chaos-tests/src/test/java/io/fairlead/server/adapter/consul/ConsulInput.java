@@ -9,11 +9,11 @@ import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebInput;
 import java.util.List;
 
-/** What clients of Consul send. */
+/** Fuzz targets for Consul requests. */
 public final class ConsulInput {
     private ConsulInput() {}
 
-    /** Filters, checks, and steps of transactions. */
+    /** Returns fuzz targets for filters, check definitions and transaction operations. */
     public static List<Decoder> decoders() {
         return List.of(
                 Decoder.ofText(

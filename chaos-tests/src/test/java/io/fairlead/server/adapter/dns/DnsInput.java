@@ -19,13 +19,13 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** What DNS clients send. */
+/** The fuzz target for DNS queries. */
 public final class DnsInput {
     private static final int MAX_ANSWERED_BYTES = 2000;
 
     private DnsInput() {}
 
-    /** Queries of each type that is served. */
+    /** Returns the DNS fuzz target, with a sample query for each supported record type. */
     public static List<Decoder> decoders() {
         return List.of(FuzzedMember.decoder(
                 "dns: queries",
@@ -57,7 +57,7 @@ public final class DnsInput {
         return query.toWire();
     }
 
-    /** Everything with the header of a query gets a response that can be parsed. */
+    /** Sends an input that has a DNS query header, and checks that the response can be parsed. */
     private static void send(FuzzedMember member, byte[] input) throws IOException {
         if (input.length < Header.LENGTH || input.length > MAX_ANSWERED_BYTES || input[2] < 0) {
             return;

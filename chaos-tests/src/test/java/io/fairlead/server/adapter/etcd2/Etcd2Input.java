@@ -8,13 +8,13 @@ import io.fairlead.server.api.http.WebInput;
 import java.util.List;
 import java.util.Map;
 
-/** What clients of the etcd v2 API send. */
+/** The fuzz target for etcd v2 requests. */
 public final class Etcd2Input {
     private static final List<String> METHODS = List.of("GET", "PUT", "POST", "DELETE");
 
     private Etcd2Input() {}
 
-    /** An input has three lines: the method, the key and the form. */
+    /** Returns the etcd v2 fuzz target. Each input has three lines: the HTTP method, the key and the form. */
     public static List<Decoder> decoders() {
         return List.of(FuzzedMember.ofText(
                 "etcd v2: requests",

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What clients and servers of Eureka send. */
+/** Fuzz targets for requests from Eureka clients and peer servers. */
 public final class EurekaInput {
     private static final String JSON =
             "{\"instance\":{\"instanceId\":\"i-1\",\"hostName\":\"orders-1\",\"app\":\"ORDERS\","
@@ -31,7 +31,7 @@ public final class EurekaInput {
 
     private EurekaInput() {}
 
-    /** One for registrations, in either format, and one for what other servers pass on. */
+    /** Returns fuzz targets for registrations in JSON or XML, and for peer replication batches. */
     public static List<Decoder> decoders() {
         return List.of(
                 Decoder.ofText("eureka: registrations", WebException.class, EurekaInput::reread, JSON, XML),
@@ -45,7 +45,9 @@ public final class EurekaInput {
         return null;
     }
 
-    /** Other clients get it back in both formats, and must be able to read it. */
+    /**
+     * Parses a registration and renders it again, because other clients must be able to parse the rendered instance.
+     */
     private static byte[] reread(byte[] input) {
         JsonNode body = EurekaBodyParser.parse(input);
         Instance instance = InstanceInfoParser.parse("orders", body.path("instance"));

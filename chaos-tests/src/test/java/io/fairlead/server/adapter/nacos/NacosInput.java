@@ -19,11 +19,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** What clients of Nacos send. */
+/** Fuzz targets for the parsers of the Nacos adapter. */
 public final class NacosInput {
     private NacosInput() {}
 
-    /** Instances, lists of listeners, and exports. */
+    /** Returns fuzz targets for instances, listener lists and export archives. */
     public static List<Decoder> decoders() throws IOException {
         String metadata = "metadata:\n- {dataId: a, group: G, type: yaml}\n";
         return List.of(
@@ -47,7 +47,10 @@ public final class NacosInput {
                         "nacos: metadata of exports", WebException.class, input -> export(zip(input)), metadata));
     }
 
-    /** An invalid document name is declared, too: the route responds to it with status 400. */
+    /**
+     * Unpacks an export archive. An invalid document name is an expected rejection, to which the route responds with
+     * status 400.
+     */
     private static byte @Nullable [] export(byte[] zip) {
         try {
             ArchiveInput.unpack(zip);

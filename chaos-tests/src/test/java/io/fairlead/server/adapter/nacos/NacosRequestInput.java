@@ -12,11 +12,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Whole requests of Nacos clients. */
+/** Fuzz targets that send complete Nacos requests to a running member. */
 public final class NacosRequestInput {
     private static final String INSTANCE = "serviceName=G@@a&ip=127.0.0.1&port=80&clusterName=c&namespaceId=n";
     private static final String DOCUMENT = "dataId=a.yml&group=G&tenant=n";
-    /** The first line is the route. Only these routes are called, so no input can request a UDP push. */
+    /**
+     * Sample form requests, each with its route on the first line. Only these routes are called, so no input can
+     * request a UDP push.
+     */
     private static final List<String> FORMS = List.of(
             "POST /nacos/v1/ns/instance\n" + INSTANCE + "&weight=1.5&ephemeral=true&metadata={\"a\":\"b\"}",
             "PUT /nacos/v1/ns/instance\n" + INSTANCE + "&enabled=false&metadata=a=b,c=d",
@@ -36,7 +39,7 @@ public final class NacosRequestInput {
     private static final String INSTANCE_JSON =
             "{'ip':'127.0.0.1','port':80,'weight':1.5,'ephemeral':true,'metadata':{'a':'b'}}";
     private static final String DOCUMENT_JSON = "'dataId':'a.yml','group':'G','tenant':'n'";
-    /** The first line is the type of the payload. */
+    /** Sample gRPC payloads, each with its type on the first line. */
     private static final List<String> PAYLOADS = List.of(
             "InstanceRequest\n{" + SERVICE_JSON + ",'type':'registerInstance','instance':" + INSTANCE_JSON + "}",
             "PersistentInstanceRequest\n{" + SERVICE_JSON + ",'type':'deregisterInstance','instance':" + INSTANCE_JSON
@@ -55,7 +58,7 @@ public final class NacosRequestInput {
 
     private NacosRequestInput() {}
 
-    /** Forms and gRPC payloads. */
+    /** Returns fuzz targets for HTTP forms and gRPC payloads. */
     public static List<Decoder> decoders() {
         return List.of(
                 FuzzedMember.ofText("nacos: forms", NacosRequestInput::sendForm, FORMS.toArray(String[]::new)),
@@ -71,7 +74,8 @@ public final class NacosRequestInput {
         String[] lines = new String(input, UTF_8).split("\n", 2);
         if (lines.length == 2 && FORMS.stream().anyMatch(sample -> sample.startsWith(lines[0] + "\n"))) {
             String[] route = lines[0].split(" ", 2);
-            // A persistent instance would be probed. The first value of a parameter counts.
+            // Force an ephemeral instance, because a persistent one would be probed. A parameter's first value takes
+            // precedence.
             byte[] form = ("ephemeral=true&" + lines[1]).getBytes(UTF_8);
             member.http(route[0], route[1], Map.of(), new WebInput.Field("", ""), form);
         }
@@ -92,7 +96,7 @@ public final class NacosRequestInput {
         }
     }
 
-    /** The member would probe the address of such an instance. */
+    /** Returns whether a payload may register a persistent instance, whose address the member would probe. */
     private static boolean registersPersistentInstance(String type, String json) {
         try {
             return type.equals("PersistentInstanceRequest")

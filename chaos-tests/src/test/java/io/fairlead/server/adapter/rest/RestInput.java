@@ -10,14 +10,14 @@ import io.fairlead.server.service.registry.InstanceBuilder;
 import io.fairlead.server.service.registry.InstanceJson;
 import java.util.List;
 
-/** What clients of the registry's own API send. */
+/** Fuzz targets for requests to the native registry API. */
 public final class RestInput {
     private static final Instance INSTANCE =
             new InstanceBuilder().service("orders").id("i-1").host("10.0.0.1").build();
 
     private RestInput() {}
 
-    /** One for registrations, one for changes. */
+    /** Returns fuzz targets for instance registrations and patches. */
     public static List<Decoder> decoders() {
         return List.of(
                 Decoder.ofText(

@@ -12,11 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Documents that are read as settings for Spring's clients. */
+/** Fuzz targets for configuration documents that are served to Spring clients. */
 public final class SpringInput {
     private SpringInput() {}
 
-    /** One for each format. */
+    /** Returns fuzz targets for YAML and properties documents. */
     public static List<Decoder> decoders() {
         return List.of(
                 settings(ContentType.YAML, """

@@ -5,7 +5,7 @@ import io.fairlead.server.FuzzedMember;
 import io.fairlead.server.adapter.xds.proto.Xds;
 import java.util.List;
 
-/** What xDS clients send. */
+/** Fuzz targets for xDS requests. */
 public final class XdsInput {
     private static final String SERVICE = "envoy.service.discovery.v3.AggregatedDiscoveryService/";
     private static final List<String> TYPES =
@@ -14,7 +14,7 @@ public final class XdsInput {
 
     private XdsInput() {}
 
-    /** Requests of both variants of the protocol. */
+    /** Returns fuzz targets for state-of-the-world and delta xDS requests. */
     public static List<Decoder> decoders() {
         return List.of(
                 decoder(

@@ -41,17 +41,17 @@ import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.jspecify.annotations.Nullable;
 
-/** What a ZooKeeper client sends over its connection. */
+/** Fuzz targets that send bytes over a ZooKeeper connection to a running member. */
 public final class ZooKeeperConnectionInput {
     private static final int PING_XID = -2;
     private static final Record HANDSHAKE = new ConnectRequest(0, 0, 4000, 0, new byte[16], false);
 
-    /** Used for as many operations as the member allows, because a new session needs a write. */
+    /** The connection that is reused until the member closes it, because each new session costs a write. */
     private static @Nullable Socket session;
 
     private ZooKeeperConnectionInput() {}
 
-    /** The bytes of a new connection, and one operation of an established session. */
+    /** Returns fuzz targets for the raw bytes of a new connection, and for one operation in an established session. */
     public static List<Decoder> decoders() throws IOException {
         List<String> paths = List.of("/a", "/b");
         List<byte[]> operations = List.of(

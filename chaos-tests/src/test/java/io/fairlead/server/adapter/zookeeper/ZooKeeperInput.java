@@ -19,11 +19,11 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.jspecify.annotations.Nullable;
 
-/** What clients of ZooKeeper send. */
+/** Fuzz targets for the parsers of the ZooKeeper adapter. */
 public final class ZooKeeperInput {
     private ZooKeeperInput() {}
 
-    /** One for writes, as far as the store executes them, and two for nodes that may be services. */
+    /** Returns fuzz targets for write requests, and for Curator and Dubbo service nodes. */
     public static List<Decoder> decoders() throws IOException {
         ByteArrayOutputStream multi = new ByteArrayOutputStream();
         BinaryOutputArchive out = BinaryOutputArchive.getArchive(multi);

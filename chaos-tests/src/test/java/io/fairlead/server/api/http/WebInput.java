@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Forms, and requests for the decoders of doors. */
+/** Fuzz targets for HTTP forms, and helpers for the fuzz targets of protocol adapters. */
 public final class WebInput {
     private WebInput() {}
 
-    /** One named text. */
+    /** A set of headers or query parameters that contains a single field. */
     public record Field(String name, String value) implements RequestFields {
         @Override
         public @Nullable String get(String wanted) {
@@ -24,7 +24,7 @@ public final class WebInput {
         }
     }
 
-    /** The form in a body. */
+    /** Parses a request body of the given content type as a form. */
     public static FormFields form(String type, byte[] body) {
         return new FormFields(new WebRequest(
                 "POST",
@@ -36,7 +36,7 @@ public final class WebInput {
                 Caller.SERVER));
     }
 
-    /** A decoder of something that is not written again. */
+    /** Adapts a parser that has no matching encoder, so that the round-trip check is skipped. */
     public static Decoder.Reading only(Function<byte[], ?> read) {
         return input -> {
             var unused = read.apply(input);
@@ -44,7 +44,7 @@ public final class WebInput {
         };
     }
 
-    /** One for each kind of form. */
+    /** Returns fuzz targets for URL-encoded and multipart forms. */
     public static List<Decoder> decoders() {
         return List.of(
                 Decoder.ofText(

@@ -7,11 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Documents that somebody publishes, and what stands in the store where every client with the right to can write. */
+/**
+ * Fuzz targets for published configuration documents, and for their stored records, which any authorized client can
+ * write directly.
+ */
 public final class ConfigInput {
     private ConfigInput() {}
 
-    /** One for each kind of document, and for keys and values in the store. */
+    /** Returns fuzz targets for each document format, and for stored keys and values. */
     public static List<Decoder> decoders() {
         List<Decoder> decoders = new ArrayList<>(List.of(
                 document(
@@ -37,7 +40,7 @@ public final class ConfigInput {
                 "config: keys in the store",
                 List.of(ConfigKeys.documentKey(new DocumentId("public", "a/b", "orders.yaml"))
                         .toByteArray()),
-                ReflectiveOperationException.class, // never: what is no key of a document is passed over
+                ReflectiveOperationException.class, // Never thrown: invalid keys are skipped.
                 key -> {
                     Optional<DocumentId> id = ConfigKeys.parseDocumentId(ByteString.copyFrom(key));
                     return id.map(document -> ConfigKeys.documentKey(document).toByteArray())

@@ -2,7 +2,7 @@ package io.fairlead.server.service.environment;
 
 import java.util.Optional;
 
-/** Reaches the reader of Nacos exports, which is not public. */
+/** Exposes the package-private reader of Nacos exports to the fuzz tests. */
 public final class ArchiveInput {
     private ArchiveInput() {}
 

@@ -6,7 +6,7 @@ import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
 import java.util.List;
 
-/** Instances in the store, where every client with the right to can write. */
+/** Fuzz targets for stored instance records, which any authorized client can write directly. */
 public final class RegistryInput {
     private static final ByteString INSTANCE = InstanceJson.write(new InstanceBuilder()
             .service("orders")
@@ -17,7 +17,7 @@ public final class RegistryInput {
 
     private RegistryInput() {}
 
-    /** One for keys, one for values. */
+    /** Returns fuzz targets for the keys and the values of instance records. */
     public static List<Decoder> decoders() {
         ByteString key = InstanceKey.of("orders", "i-1").storeKey();
         return List.of(
@@ -38,7 +38,7 @@ public final class RegistryInput {
                 }));
     }
 
-    /** What is no instance is passed over. */
+    /** An exception that is never thrown, because the registry must skip invalid records. */
     private static final class NeverRefused extends Exception {
         private static final long serialVersionUID = 1L;
     }

@@ -6,13 +6,13 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
-/** What clients of the JSON gateway send. */
+/** The fuzz target for requests to the etcd JSON gateway. */
 public final class GatewayInput {
     private static final int MAX_OBJECT_BYTES = 1 << 20;
 
     private GatewayInput() {}
 
-    /** One for the requests of a call. */
+    /** Returns the fuzz target for a stream of JSON requests. */
     public static List<Decoder> decoders() {
         return List.of(Decoder.ofText(
                 "gateway: requests",
@@ -31,7 +31,7 @@ public final class GatewayInput {
         try {
             var unused = ProtoJson.parse(object, TxnRequest.getDefaultInstance());
         } catch (InvalidProtocolBufferException e) {
-            // That is how objects are refused.
+            // This exception is the expected rejection of an invalid request.
         }
     }
 }
