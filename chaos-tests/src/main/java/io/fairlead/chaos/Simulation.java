@@ -136,7 +136,7 @@ public final class Simulation<R> {
                 && scenario.plan().kinds().isEmpty();
         if (calm && elections > MAX_ELECTIONS_WHEN_CALM + handovers) {
             cluster.failed(new AssertionError(
-                    "L0 calm: nothing went wrong, and still there were " + elections + " elections"));
+                    "L0 stable leadership: no fault was injected, but there were " + elections + " elections"));
         }
     }
 
@@ -154,12 +154,12 @@ public final class Simulation<R> {
             return;
         }
         if (!await(patience + workload.ownPatience(), () -> workload.pending() == 0)) {
-            stuck("L2 every call is answered; " + workload.pending() + " are not");
+            stuck("L2 every request completes; " + workload.pending() + " are still pending");
             return;
         }
         readyLeader().ifPresent(workload::writeOnce);
         if (!await(patience, () -> workload.pending() == 0 && allAgree())) {
-            stuck("L3 all members have the same; calls pending: " + workload.pending());
+            stuck("L3 all members converge; calls pending: " + workload.pending());
             return;
         }
         workload.readEverywhere();
@@ -168,7 +168,7 @@ public final class Simulation<R> {
             return;
         }
         if (!await(patience, cluster::companionsHaveComeTogether)) {
-            stuck("L6 the groups beside are well, too");
+            stuck("L6 the secondary groups converge");
             return;
         }
         if (scenario.config().idleGroupsGoQuiet() && !restsAndFailsOver(timeout, patience)) {
@@ -185,12 +185,12 @@ public final class Simulation<R> {
      */
     private boolean restsAndFailsOver(long timeout, long patience) {
         if (!await(patience, this::allStay)) {
-            stuck("L9 who was asked to stop has stopped");
+            stuck("L9 graceful shutdowns complete");
             return false;
         }
         // A pending membership change may replace the leader.
         if (!await(patience, () -> !nemesis.isChangingMembers())) {
-            stuck("L2 every call is answered; a change of the membership is not");
+            stuck("L2 every request completes; a membership change is still pending");
             return false;
         }
         SimMember<R> leader = readyLeader().orElse(null);
@@ -203,10 +203,10 @@ public final class Simulation<R> {
         long termNow =
                 readyLeader().map(SimMember::server).map(RaftServer::term).orElse(0L);
         if (!cluster.prefersLeaders() && termNow != term) {
-            stuck("L7 members at rest leave each other in peace");
+            stuck("L7 an idle group keeps its leader");
             return false;
         }
-        readyLeader().ifPresent(after -> after.crash("after a rest"));
+        readyLeader().ifPresent(after -> after.crash("to test failover after quiescence"));
         long end = cluster.scheduler().now() + MAX_FAILOVER_TIMEOUTS * timeout;
         while (cluster.scheduler().now() < end && readyLeader().isEmpty()) {
             if (!cluster.runUntil(cluster.scheduler().now() + 20 * MILLIS)) {
@@ -214,11 +214,11 @@ public final class Simulation<R> {
             }
         }
         if (readyLeader().isEmpty()) {
-            stuck("L8 a leader that dies after a rest is followed by another");
+            stuck("L8 a quiescent group replaces a crashed leader");
             return false;
         }
         if (!await(patience, () -> allAgree() && cluster.companionsHaveComeTogether())) {
-            stuck("L3 all members have the same after that");
+            stuck("L3 all members converge after the failover");
             return false;
         }
         return true;

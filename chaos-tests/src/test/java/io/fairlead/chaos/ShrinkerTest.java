@@ -24,14 +24,14 @@ class ShrinkerTest {
         private final int lives;
 
         FewLives(int lives) {
-            super("X1", "few lives");
+            super("X1", "limited starts");
             this.lives = lives;
         }
 
         @Override
         public void onStarted(MemberView member) {
             if (member.life() > lives) {
-                throw violation("member " + member.id() + " begins life " + member.life());
+                throw violation("member " + member.id() + " starts process run " + member.life());
             }
         }
     }
@@ -109,17 +109,17 @@ class ShrinkerTest {
         FailureReport report = run(scenario, 1).failure().orElseThrow();
         assertThat(report.id()).isEqualTo("X1");
         assertThat(report.text())
-                .startsWith("X1 few lives: member ")
+                .startsWith("X1 limited starts: member ")
                 .contains("seed " + scenario.seed() + " profile " + scenario.profile())
                 .contains("replay: " + scenario.replay())
                 .contains("last events:")
                 .contains("FAILED:");
         for (int id = 1; id <= scenario.voters(); id++) {
-            assertThat(report.text()).containsPattern("(?m)^n" + id + " life \\d+");
+            assertThat(report.text()).containsPattern("(?m)^n" + id + " run \\d+");
         }
         assertThat(report.page())
                 .startsWith("<!DOCTYPE html>")
-                .contains("X1 few lives")
+                .contains("X1 limited starts")
                 .doesNotContain("http");
     }
 }

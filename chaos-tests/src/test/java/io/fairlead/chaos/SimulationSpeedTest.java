@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(
         named = "speed",
         matches = "true",
-        disabledReason = "wants a quiet machine: -Dspeed -Dtest.jvm=")
+        disabledReason = "needs an idle machine: -Dspeed -Dtest.jvm=")
 @Tag("extended")
 class SimulationSpeedTest {
     private static final double WANTED_EVENTS = 1_000_000;
@@ -26,8 +26,9 @@ class SimulationSpeedTest {
         System.out.println("simulator: " + speed);
         double share = Math.min(speed.eventsPerSecond() / WANTED_EVENTS, speed.realTimes() / WANTED_REAL_TIMES);
         if (share < WARN_BELOW) {
-            System.out.println("WARNING: the simulator is slow; wanted are 1,000,000 events/s and 1,000 x real time");
+            System.out.println(
+                    "WARNING: the simulator is slow; the target is 1,000,000 events/s and 1,000 x real time");
         }
-        assertThat(share).as("share of the wanted speed: " + speed).isGreaterThan(FAIL_BELOW);
+        assertThat(share).as("fraction of the target speed: " + speed).isGreaterThan(FAIL_BELOW);
     }
 }

@@ -55,7 +55,7 @@ class SimulationTest {
                 runs,
                 2 * virtualNanos.get() / 3.6e12,
                 (System.nanoTime() - begun) / 1e9,
-                runs < SEEDS ? "; WARNING: the time was over before the seeds were" : "");
+                runs < SEEDS ? "; WARNING: the time limit expired before all seeds had run" : "");
         assertThat(runs).isPositive();
     }
 

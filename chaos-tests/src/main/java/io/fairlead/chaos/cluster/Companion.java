@@ -92,7 +92,7 @@ final class Companion {
             acknowledged = Math.max(acknowledged, index);
         } else if (index < before) {
             cluster.failed(new AssertionError("W3 a read of group " + groupId + " is served at " + index
-                    + ", the write at " + before + " was acknowledged before"));
+                    + ", but the write at " + before + " was acknowledged before"));
         }
     }
 

@@ -180,7 +180,7 @@ final class Life<R> {
 
         @Override
         public void onSnapshotInstalled(long from, long index, long bytes, long tookNanos) {
-            cluster.trace().add(member.id(), "has taken over a snapshot of member " + from + " at", index);
+            cluster.trace().add(member.id(), "installed a snapshot from member " + from + " at", index);
         }
 
         @Override

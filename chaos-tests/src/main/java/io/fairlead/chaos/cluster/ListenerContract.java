@@ -55,7 +55,7 @@ final class ListenerContract implements RaftListener {
 
     @Override
     public void onStopped(@Nullable Throwable cause) {
-        check(role != null, "the end");
+        check(role != null, "stop event");
         stopped = true;
     }
 }

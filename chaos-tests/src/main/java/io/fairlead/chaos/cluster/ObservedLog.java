@@ -85,9 +85,9 @@ final class ObservedLog implements LogStore {
             if (!explained) {
                 throw new SafetyViolation(
                         "I6b",
-                        "a crash loses nothing that was synced",
+                        "synced data survives a crash",
                         "member " + member + " synced " + image + ", wrote " + unsynced.size()
-                                + " batches behind it, and found " + found);
+                                + " more batches, and recovered " + found);
             }
             found.foundBehind(image);
             known = true;

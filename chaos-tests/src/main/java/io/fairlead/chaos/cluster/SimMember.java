@@ -153,11 +153,11 @@ public final class SimMember<R> implements MemberView {
         Life<R> begun = new Life<>(cluster, this, life);
         present = begun;
         mayFail = damaged || diskFaults.isFailing() || disk.isLimited();
-        cluster.trace().becomes(id, Trace.State.UP, "starts", "life " + life);
+        cluster.trace().becomes(id, Trace.State.UP, "starts", "run " + life);
         try {
             begun.open(initial, random);
         } catch (SimulatedCrash crash) {
-            cluster.trace().becomes(id, Trace.State.DOWN, "dies while it starts", crash.getMessage());
+            cluster.trace().becomes(id, Trace.State.DOWN, "crashes during startup", crash.getMessage());
         } catch (RuntimeException | AssertionError failure) {
             startFailed(failure);
         }
@@ -246,7 +246,7 @@ public final class SimMember<R> implements MemberView {
      * violate safety.
      */
     public void damaged(String how) {
-        cluster.trace().add(id, "is damaged:", how);
+        cluster.trace().add(id, "has corrupt data:", how);
         damaged = true;
         mayFail = true;
     }
@@ -305,7 +305,7 @@ public final class SimMember<R> implements MemberView {
         stopping.stopped()
                 .handle((none, failure) -> {
                     if (life == thisLife) {
-                        exit(failure == null ? "stopped in the orderly way" : "its log could not be closed");
+                        exit(failure == null ? "graceful shutdown" : "its log could not be closed");
                     }
                     return failure == null;
                 })
@@ -317,7 +317,7 @@ public final class SimMember<R> implements MemberView {
      * be mistaken for a torn write.
      */
     public void rot(Randomness choice) {
-        crash("its disk rots");
+        crash("log corruption is injected");
         List<String> segments =
                 logFiles().stream().filter(path -> path.endsWith(".log")).toList();
         if (segments.size() > 1) {
@@ -374,10 +374,10 @@ public final class SimMember<R> implements MemberView {
     public String statusLine() {
         RaftServer server = server();
         if (server == null) {
-            return String.format("n%d life %-3d down      disk: %s", id, life, durable());
+            return String.format("n%d run %-3d down      disk: %s", id, life, durable());
         }
         return String.format(
-                "n%d life %-3d %-13s term %-4d vote %-2d leader %-2d log %d..%d durable %d commit %d applied %d"
+                "n%d run %-3d %-13s term %-4d vote %-2d leader %-2d log %d..%d durable %d commit %d applied %d"
                         + " config %s voters %s%s",
                 id,
                 life,

@@ -35,8 +35,7 @@ public final class CoverageTable {
     /** Prints one row for each class and each package. */
     public void print(PrintStream out) {
         packages.forEach((name, files) -> {
-            out.printf(
-                    ROW, name.substring(name.lastIndexOf('/') + 1), "lines", "branches", "rarest of what was reached");
+            out.printf(ROW, name.substring(name.lastIndexOf('/') + 1), "lines", "branches", "least often covered");
             for (ISourceFileCoverage file : files) {
                 out.printf(
                         ROW,
@@ -115,7 +114,7 @@ public final class CoverageTable {
                 notes.put(
                         number,
                         line.getBranchCounter().getCoveredCount() + " of "
-                                + line.getBranchCounter().getTotalCount() + " ways");
+                                + line.getBranchCounter().getTotalCount() + " branches");
             }
         }
         return notes;

@@ -33,7 +33,7 @@ final class ProbedClass {
     private IClassCoverage shape() {
         IClassCoverage known = shape;
         if (known == null) {
-            throw new IllegalStateException("nothing to execute");
+            throw new IllegalStateException("the class has no executable code");
         }
         return known;
     }

@@ -109,7 +109,7 @@ public final class DisasterSimulation {
         } catch (AssertionError violation) {
             simulation.cluster.failed(violation);
         } catch (IOException e) {
-            simulation.cluster.failed(new AssertionError("D4 the cluster does not go on: " + e, e));
+            simulation.cluster.failed(new AssertionError("D4 the recovered cluster makes no progress: " + e, e));
         }
         return simulation.outcome();
     }
@@ -207,7 +207,7 @@ public final class DisasterSimulation {
         checkComparison(had, base, survivors);
         JournalClients clients = rename(base, clusterId);
         if (cluster.failure().isPresent() || !await(() -> leads(base))) {
-            stuck("D4 the cluster does not go on: the survivor does not lead");
+            stuck("D4 the recovered cluster makes no progress: the survivor does not become leader");
             return;
         }
         welcome.add(base.id());
@@ -222,13 +222,13 @@ public final class DisasterSimulation {
         }
         cluster.runUntil(cluster.scheduler().now() + 8_000 * MILLIS);
         if (random.chance(0.5)) {
-            base.crash("once more");
+            base.crash("to test a restart after recovery");
             base.start();
         }
         cluster.runUntil(cluster.scheduler().now() + 4_000 * MILLIS);
         clients.stop();
         if (!await(() -> allAgree(clusterId))) {
-            stuck("D4 the cluster does not go on: its members do not come together");
+            stuck("D4 the recovered cluster makes no progress: its members do not converge");
             return;
         }
         acknowledged = clients.acknowledged().size();
@@ -269,7 +269,7 @@ public final class DisasterSimulation {
         }
         member.isOf(clusterId);
         if (member.startsWrongly()) {
-            cluster.failed(new AssertionError("D3 an old member is let back: " + member));
+            cluster.failed(new AssertionError("D3 an old member entered the recovered cluster: " + member));
         }
         member.isOf(SimCluster.CLUSTER);
         member.start();
@@ -306,7 +306,7 @@ public final class DisasterSimulation {
             return done[0];
         });
         if (!joined) {
-            stuck("D4 the cluster does not go on: nobody can join");
+            stuck("D4 the recovered cluster makes no progress: new members cannot join");
         }
         return joined;
     }
@@ -365,8 +365,8 @@ public final class DisasterSimulation {
             if (server != null
                     && server.leader() != 0
                     && !welcome.containsAll(server.configuration().voters())) {
-                cluster.failed(new AssertionError(
-                        "D3 an old member is let back: " + cluster.member(id).statusLine()));
+                cluster.failed(new AssertionError("D3 an old member entered the recovered cluster: "
+                        + cluster.member(id).statusLine()));
             }
         }
     }
@@ -378,8 +378,8 @@ public final class DisasterSimulation {
             for (long index = 1; index <= logs.committed(); index++) {
                 EntryId committed = logs.committedAt(index);
                 if (other.durable().holds(committed) && !base.durable().holds(committed)) {
-                    throw new AssertionError("D2 something is lost that must not be: entry " + committed
-                            + ", which survivor " + other.id() + " had; the base ends with " + had.last());
+                    throw new AssertionError("D2 avoidable data loss: entry " + committed + ", which survivor "
+                            + other.id() + " had; the chosen survivor's log ends with " + had.last());
                 }
             }
         }
@@ -410,18 +410,18 @@ public final class DisasterSimulation {
             boolean isLost = !number.equals(numbers.get(index));
             lost += isLost ? 1 : 0;
             if (isLost && index <= announced) {
-                throw new AssertionError("D5 the tool did not say what may be lost: the write at " + index + " is, but "
-                        + plan.consequences());
+                throw new AssertionError("D5 the tool did not warn of data loss: the write at " + index
+                        + " is lost, but the warnings were " + plan.consequences());
             }
             if (isLost && !mayBeLost) {
-                throw new AssertionError("D2 something is lost that must not be: the write at " + index
+                throw new AssertionError("D2 avoidable data loss: the write at " + index
                         + "; the survivor knew of commits up to " + had.commitIndex() + " and had " + had.last());
             }
         });
         clients.acknowledged().forEach((index, number) -> {
             if (!number.equals(numbers.get(index))) {
-                throw new AssertionError("D2 something is lost that must not be: the write at " + index
-                        + ", acknowledged by the new cluster");
+                throw new AssertionError(
+                        "D2 avoidable data loss: the write at " + index + ", acknowledged by the new cluster");
             }
         });
         if (new TreeSet<>(numbers.values()).size() < numbers.size()) {
@@ -431,7 +431,7 @@ public final class DisasterSimulation {
             boolean known =
                     index <= had.last().index() ? before.mayHaveWritten(number) : clients.mayHaveWritten(number);
             if (!known) {
-                throw new AssertionError("D3 an old member is let back: entry " + index
+                throw new AssertionError("D3 an old member entered the recovered cluster: entry " + index
                         + " of the new cluster was written in the other one");
             }
         });

@@ -92,8 +92,8 @@ final class JournalClients {
         group.readBarrier(Consistency.LINEARIZABLE)
                 .handle((index, failure) -> {
                     if (failure == null && index < before) {
-                        cluster.failed(new AssertionError("W3 a read is served at " + index + ", the write at " + before
-                                + " was acknowledged before"));
+                        cluster.failed(new AssertionError("W3 a read is served at " + index + ", but the write at "
+                                + before + " was acknowledged before"));
                     }
                     return failure == null;
                 })

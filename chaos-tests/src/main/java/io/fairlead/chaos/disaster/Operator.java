@@ -54,7 +54,8 @@ final class Operator {
         random.shuffle(order);
         for (SimMember<Long> base : order) {
             RecoveryPlan plan = plan(base, survivors);
-            cluster.trace().add(base.id(), "the tool says", plan.objections().isEmpty() ? plan : plan.objections());
+            cluster.trace()
+                    .add(base.id(), "recovery tool output:", plan.objections().isEmpty() ? plan : plan.objections());
             objections.addAll(plan.objections());
             if (plan.objections().isEmpty()) {
                 return Optional.of(new Recovered(base, plan, plan.base(), run(base, plan)));
@@ -90,7 +91,7 @@ final class Operator {
             try {
                 return runOnce(base, plan, random.chance(0.7) ? random.between(1, MAX_OPERATIONS) : Integer.MAX_VALUE);
             } catch (SimulatedCrash crash) {
-                cluster.trace().add(base.id(), "the tool dies", crash.getMessage());
+                cluster.trace().add(base.id(), "recovery tool crashes:", crash.getMessage());
                 base.disk().crash();
             }
         }

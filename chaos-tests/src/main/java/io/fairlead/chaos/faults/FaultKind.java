@@ -124,7 +124,7 @@ public enum FaultKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("no fault is called " + id + "; there are "
+        throw new IllegalArgumentException("unknown fault " + id + "; valid faults are "
                 + Arrays.stream(values()).map(FaultKind::id).collect(Collectors.joining(", ")));
     }
 

@@ -70,7 +70,8 @@ final class MembershipNemesis {
         if (voters.isEmpty() && !asksWrongly) {
             return;
         }
-        cluster.trace().add(asked.id(), "is asked for voters " + voters + " learners " + learners, null);
+        cluster.trace()
+                .add(asked.id(), "receives a membership change to voters " + voters + " learners " + learners, null);
         long version = group.status().configurationIndex();
         long expected = random.chance(0.5) ? -1 : asksWrongly && random.chance(0.2) ? version - 1 : version;
         Membership wanted = new Membership(members(voters), members(learners), current.leaderLease());

@@ -93,10 +93,11 @@ public final class Nemesis {
             case PART_HALVES, PART_SPLIT, PART_ISOLATE, PART_ASYMMETRIC, PART_BRIDGE, PART_RING ->
                 partition(fault, random);
             case PROC_TRIGGER -> triggers.arm(random);
-            case PROC_CRASH -> down(target(random), member -> member.crash("the plan says so"), fault, random);
+            case PROC_CRASH -> down(target(random), member -> member.crash("planned fault"), fault, random);
             case PROC_CRASH_ALL ->
-                ids.forEach(id -> down(cluster.member(id), member -> member.crash("all at once"), fault, random));
-            case PROC_EXIT -> down(target(random), member -> member.exit("the plan says so"), fault, random);
+                ids.forEach(id ->
+                        down(cluster.member(id), member -> member.crash("power loss on all machines"), fault, random));
+            case PROC_EXIT -> down(target(random), member -> member.exit("planned fault"), fault, random);
             case PROC_STOP -> stop(target(random), fault, random);
             case PROC_PAUSE, PROC_SLOW -> slow(target(random), fault, random);
             case DISK_CRASH ->

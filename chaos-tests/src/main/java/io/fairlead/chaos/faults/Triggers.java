@@ -85,7 +85,7 @@ final class Triggers {
                 die(member, "before sending " + message);
                 throw new SimulatedCrash("before sending");
             }
-            cluster.scheduler().after(random.below(300_000), LABEL, () -> die(member, "having sent " + message));
+            cluster.scheduler().after(random.below(300_000), LABEL, () -> die(member, "after sending " + message));
         }
     }
 
@@ -102,14 +102,15 @@ final class Triggers {
     private void onSnapshot(MemberView member) {
         if (armed && onSnapshot > 0 && random.chance(onSnapshot)) {
             long delay = random.logUniform(1, 10_000_000);
-            cluster.scheduler().after(delay, LABEL, () -> die(cluster.member(member.id()), "having a new snapshot"));
+            cluster.scheduler()
+                    .after(delay, LABEL, () -> die(cluster.member(member.id()), "after publishing a snapshot"));
         }
     }
 
     private void onLeader(SimMember<?> leader) {
         if (armed && onLeader > 0 && random.chance(onLeader)) {
             long delay = random.logUniform(1, 30_000_000);
-            cluster.scheduler().after(delay, LABEL, () -> die(leader, "having become leader"));
+            cluster.scheduler().after(delay, LABEL, () -> die(leader, "after becoming leader"));
         }
     }
 

@@ -44,7 +44,7 @@ final class AbstractRaft extends Invariant
     private long lastTerm;
 
     AbstractRaft(ClusterLog logs) {
-        super("R1", "every step is one of abstract Raft");
+        super("R1", "every step follows the Raft specification");
         this.logs = logs;
     }
 
@@ -69,8 +69,8 @@ final class AbstractRaft extends Invariant
         require(
                 server.term() == durable.term() && server.votedFor() == durable.votedFor(),
                 view,
-                () -> "Restart: term and vote are those on disk, " + durable);
-        require(!server.leads(), view, () -> "Restart: nobody restarts as leader");
+                () -> "Restart: term and vote differ from those on disk, " + durable);
+        require(!server.leads(), view, () -> "Restart: the member restarted as leader");
         take(member, server);
         member.started = true;
     }
@@ -120,14 +120,15 @@ final class AbstractRaft extends Invariant
         require(
                 term >= before.currentTerm && term <= (timeout ? heard + 1 : heard),
                 view,
-                () -> "UpdateTerm, Timeout: from term " + before.currentTerm + " to " + term + ", heard of " + heard);
+                () -> "UpdateTerm, Timeout: from term " + before.currentTerm + " to " + term + ", highest known term "
+                        + heard);
         if (vote == 0 || timeout) {
             return;
         }
         require(
                 term > before.currentTerm || before.votedFor == 0,
                 view,
-                () -> "HandleRequestVote: one vote a term, and it was " + before.votedFor + "'s");
+                () -> "HandleRequestVote: this term's vote was already granted to " + before.votedFor + "'s");
         if (vote == view.id() || Objects.equals(leaders.get(term), vote)) {
             return; // A member that leaves repair mode uses up its vote, on itself or on the term's elected leader.
         }
@@ -136,7 +137,8 @@ final class AbstractRaft extends Invariant
         require(
                 candidateLast != null && (isUpToDate(candidateLast, last) || isUpToDate(candidateLast, before.lastLog)),
                 view,
-                () -> "HandleRequestVote: " + vote + " asked with " + candidateLast + ", the voter has " + last);
+                () -> "HandleRequestVote: " + vote + " requested a vote with last entry " + candidateLast
+                        + ", the voter has " + last);
     }
 
     /** Compares two logs as in §5.4.1 of the Raft paper. Does not use the library's comparison, which is under test. */
@@ -156,7 +158,7 @@ final class AbstractRaft extends Invariant
                 hasVotes(view, before, server, term),
                 view,
                 () -> "BecomeLeader: votes of " + before.votesGranted(term) + " and, on disk, "
-                        + view.durable().hardState() + " are no quorum of " + server.configuration());
+                        + view.durable().hardState() + " are not a quorum of " + server.configuration());
     }
 
     private static boolean hasVotes(MemberView view, AbstractMember before, RaftServer server, long term) {
@@ -201,14 +203,14 @@ final class AbstractRaft extends Invariant
             require(
                     last > kept || before.snapshots.contains(base),
                     view,
-                    () -> "HandleAppendEntries: entries behind " + kept + " were removed, and none took their place");
+                    () -> "HandleAppendEntries: entries after " + kept + " were removed, and none took their place");
         }
         for (long index = Math.max(kept + 1, server.firstIndex()); index <= last; index++) {
             long term = server.termAt(index);
             boolean own = (leads && term == server.term()) || (before.leads && term == before.currentTerm);
             if (!own && !before.wasSent(index, term, server.term()) && !ledMeanwhile(view, before, server, term)) {
                 throw notAllowed(
-                        view, "HandleAppendEntries: nobody sent entry " + term + ":" + index + " to this server");
+                        view, "HandleAppendEntries: no leader sent entry " + term + ":" + index + " to this server");
             }
         }
     }
@@ -306,7 +308,7 @@ final class AbstractRaft extends Invariant
             require(
                     m.commitIndex() <= match,
                     from,
-                    () -> "Heartbeat: commits " + m.commitIndex() + ", acknowledged is only " + match);
+                    () -> "Heartbeat: commits " + m.commitIndex() + ", but the follower acknowledged only " + match);
             allow(to.fromLeader(m.term()), m.commitIndex());
         } else if (message instanceof HeartbeatReply m) {
             heard(to, m.term());
@@ -376,7 +378,7 @@ final class AbstractRaft extends Invariant
         require(
                 reply.index() <= Math.max(known, follower.fromLeader(reply.term()).matchIndex),
                 from,
-                () -> "HandleAppendEntries: acknowledges " + reply.index() + ", sent was "
+                () -> "HandleAppendEntries: acknowledges " + reply.index() + ", but the leader sent only up to "
                         + follower.fromLeader(reply.term()).matchIndex + ", committed " + known);
         leader.acknowledged(
                 reply.term(), reply.from(), reply.index(), reply.standing().counts());

@@ -132,7 +132,7 @@ public final class ClusterLog {
         long hash = prefixHashes.get(before.term(), before.index());
         if (hash == PerEntry.NONE) {
             throw new SafetyViolation(
-                    "I3", "log matching", "a log begins behind " + before + ", which nobody ever had");
+                    "I3", "log matching", "a log starts after " + before + ", which no member ever had");
         }
         mirror.terms[0] = before.term();
         mirror.hashes[0] = hash;
@@ -170,7 +170,7 @@ public final class ClusterLog {
                     "I3",
                     "log matching",
                     "member " + member.id() + " has " + new EntryId(term, mirror.last())
-                            + " behind another prefix than others");
+                            + " after a different prefix than other members");
         }
     }
 

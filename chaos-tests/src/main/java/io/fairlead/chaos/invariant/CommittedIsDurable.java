@@ -31,7 +31,7 @@ final class CommittedIsDurable extends Invariant implements Invariant.SeesSteps,
     }
 
     CommittedIsDurable(ClusterLog logs, Map<Long, ? extends MemberView> members) {
-        super("I6", "committed is durable on a quorum");
+        super("I6", "committed entries are durable on a quorum");
         this.logs = logs;
         this.members = members;
     }

@@ -35,7 +35,7 @@ public final class DurableImage {
             Entry entry = entries.get(i);
             if (entry.index() != lastIndex() + 1) {
                 throw new SafetyViolation(
-                        "I0", "log without holes", "entry " + entry + " is written behind index " + lastIndex());
+                        "I0", "log without holes", "entry " + entry + " is written after index " + lastIndex());
             }
             append(entry.term());
         }

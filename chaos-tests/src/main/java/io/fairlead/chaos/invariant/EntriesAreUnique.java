@@ -9,7 +9,7 @@ final class EntriesAreUnique extends Invariant implements Invariant.SeesMessages
     private final PerEntry checksums = new PerEntry();
 
     EntriesAreUnique() {
-        super("I3b", "index and term name one entry");
+        super("I3b", "index and term identify one entry");
     }
 
     @Override
@@ -24,10 +24,10 @@ final class EntriesAreUnique extends Invariant implements Invariant.SeesMessages
     private void check(MemberView member, Entry entry) {
         long known = checksums.putIfAbsent(entry.term(), entry.index(), entry.crc32c());
         if (known == PerEntry.NONE && !entry.isIntact()) {
-            throw violation("member " + member.id() + " has a damaged " + entry);
+            throw violation("member " + member.id() + " has a corrupt " + entry);
         }
         if (known != PerEntry.NONE && known != entry.crc32c()) {
-            throw violation("member " + member.id() + " has another " + entry + " than was seen before");
+            throw violation("member " + member.id() + " has different content in " + entry + " than was seen before");
         }
     }
 }

@@ -29,7 +29,7 @@ public final class LeaseIsPromised extends Invariant implements Invariant.SeesSt
 
     /** Creates the invariant for a group with this election timeout. */
     public LeaseIsPromised(long electionTimeoutNanos) {
-        super("I18", "a leader lease rests on replies of a quorum");
+        super("I18", "a leader lease is backed by a quorum");
         this.electionTimeoutNanos = electionTimeoutNanos;
     }
 

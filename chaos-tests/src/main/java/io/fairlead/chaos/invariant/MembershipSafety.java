@@ -65,7 +65,7 @@ final class MembershipSafety extends Invariant implements Invariant.SeesSteps {
         ConfigurationAt before = server.configurationAt(id.index() - 1);
         if (before.id().index() > logs.committed()) {
             throw violation(
-                    "member " + member.id() + " has " + id + " behind the uncommitted configuration " + before.id());
+                    "member " + member.id() + " has " + id + " after the uncommitted configuration " + before.id());
         }
         if (!overlap(before.configuration(), configuration)) {
             throw violation("quorums of " + before.configuration() + " and " + configuration + " may be disjoint");

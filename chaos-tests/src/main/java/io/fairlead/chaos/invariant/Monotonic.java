@@ -20,7 +20,7 @@ final class Monotonic extends Invariant implements Invariant.SeesStarts, Invaria
     private final PerMember<Seen> seen = new PerMember<>(Seen::new);
 
     Monotonic() {
-        super("I8", "nothing goes back");
+        super("I8", "terms and indexes never decrease");
     }
 
     @Override

@@ -22,7 +22,7 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMess
     private final Map<Long, ? extends MemberView> members;
 
     NoUnpersistedPromise(Map<Long, ? extends MemberView> members) {
-        super("I7", "no promise before it is durable");
+        super("I7", "state is durable before it is sent");
         this.members = members;
     }
 
@@ -70,15 +70,15 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMess
 
     private void checkTerm(RaftMessage message, long term, HardState durable) {
         if (term > durable.term()) {
-            throw violation("member " + message.from() + " speaks in term " + term + ", on its disk is " + durable
-                    + ": " + message);
+            throw violation("member " + message.from() + " sends a message in term " + term + ", but its disk has "
+                    + durable + ": " + message);
         }
     }
 
     private void checkVote(RaftMessage message, long term, long candidate, HardState durable) {
         if (durable.term() == term && durable.votedFor() != candidate) {
             throw violation("member " + message.from() + " gives its vote of term " + term + " to " + candidate
-                    + ", on its disk is " + durable);
+                    + ", but its disk has " + durable);
         }
     }
 
@@ -86,7 +86,7 @@ final class NoUnpersistedPromise extends Invariant implements Invariant.SeesMess
         DurableImage disk = from.durable();
         if (reply.index() > disk.lastIndex()) {
             throw violation(
-                    "member " + from.id() + " acknowledges up to " + reply.index() + ", on its disk is " + disk);
+                    "member " + from.id() + " acknowledges up to " + reply.index() + ", but its disk has " + disk);
         }
         MemberView leader = members.get(reply.to());
         RaftServer server = leader == null ? null : leader.server();

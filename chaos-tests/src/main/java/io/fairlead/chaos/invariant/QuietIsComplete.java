@@ -18,7 +18,7 @@ final class QuietIsComplete extends Invariant implements Invariant.SeesSteps {
     }
 
     QuietIsComplete(Map<Long, ? extends MemberView> members) {
-        super("I17", "a quiet group is complete");
+        super("I17", "only fully replicated groups quiesce");
         this.members = members;
     }
 
@@ -41,7 +41,7 @@ final class QuietIsComplete extends Invariant implements Invariant.SeesSteps {
                     && server.standing() == Standing.WHOLE // A member in repair may have lost entries.
                     && leader.configuration().contains(each.id());
             if (counts && !each.durable().holds(last)) {
-                throw violation("member " + leader.leader() + " leads and falls silent, but " + each.id()
+                throw violation("member " + leader.leader() + " quiesces as leader, but member " + each.id()
                         + " does not have " + last + " on disk: " + each.durable());
             }
         }

@@ -11,7 +11,7 @@ final class SnapshotSafety extends Invariant implements Invariant.SeesSnapshots 
     private final ClusterLog logs;
 
     SnapshotSafety(ClusterLog logs) {
-        super("I12", "snapshots stand for what is committed");
+        super("I12", "snapshots cover only committed entries");
         this.logs = logs;
     }
 
@@ -19,11 +19,11 @@ final class SnapshotSafety extends Invariant implements Invariant.SeesSnapshots 
     public void onSnapshot(MemberView member, SnapshotMeta snapshot) {
         EntryId included = snapshot.lastIncluded();
         if (included.index() > logs.committed()) {
-            throw violation(
-                    "member " + member.id() + " has a snapshot at " + included + ", committed is " + logs.committed());
+            throw violation("member " + member.id() + " has a snapshot at " + included + ", but the commit index is "
+                    + logs.committed());
         }
         if (included.index() > 0 && !logs.committedAt(included.index()).equals(included)) {
-            throw violation("member " + member.id() + " has a snapshot at " + included + ", committed there is "
+            throw violation("member " + member.id() + " has a snapshot at " + included + ", but the committed entry is "
                     + logs.committedAt(included.index()));
         }
         if (snapshot.configurationIndex() > included.index()) {

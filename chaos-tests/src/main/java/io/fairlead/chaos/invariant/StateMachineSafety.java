@@ -29,18 +29,18 @@ final class StateMachineSafety extends Invariant implements Invariant.SeesComman
     @Override
     public void onApplied(MemberView member, Command command) {
         if (command.index() > logs.committed()) {
-            throw violation("member " + member.id() + " applied " + command.index() + ", committed is only "
+            throw violation("member " + member.id() + " applied " + command.index() + ", but the commit index is only "
                     + logs.committed());
         }
         Last last = lasts.of(member.id());
         if (last.life == member.life() && command.index() <= last.index) {
-            throw violation("member " + member.id() + " applied " + command.index() + " behind " + last.index);
+            throw violation("member " + member.id() + " applied " + command.index() + " after " + last.index);
         }
         last.life = member.life();
         last.index = command.index();
         Command first = first(command);
         if (first.term() != command.term() || !first.payload().equals(command.payload())) {
-            throw violation("member " + member.id() + " applied another command of term " + command.term() + " at "
+            throw violation("member " + member.id() + " applied a different command of term " + command.term() + " at "
                     + command.index() + " than was applied first, of term " + first.term());
         }
     }

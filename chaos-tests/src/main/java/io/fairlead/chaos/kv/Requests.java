@@ -123,7 +123,7 @@ final class Requests {
             return switch (command.get(start + KIND_OFFSET)) {
                 case 8 -> ExpireLeasesRequest.parseFrom(bytes);
                 case 9 -> CheckpointLeasesRequest.parseFrom(bytes);
-                default -> throw new IllegalArgumentException("a command that nobody asked for");
+                default -> throw new IllegalArgumentException("unexpected command without a serial number");
             };
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(e);

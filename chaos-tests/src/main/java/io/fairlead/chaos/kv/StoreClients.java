@@ -183,7 +183,7 @@ final class StoreClients implements Workload<KvResult> {
 
     @Override
     public String summary() {
-        return acknowledged + " acknowledged, " + refused + " refused, " + unknown + " unknown, revision "
+        return acknowledged + " acknowledged, " + refused + " rejected, " + unknown + " unknown, revision "
                 + oracle.model().revision();
     }
 
@@ -246,7 +246,7 @@ final class StoreClients implements Workload<KvResult> {
         abstract void refusedForSure();
 
         void begin() {
-            cluster.trace().add(member.id(), "is called:", this);
+            cluster.trace().add(member.id(), "receives request:", this);
             cluster.scheduler().after(load.patience(), LABEL, this::giveUp);
             BiConsumer<@Nullable KvResult, @Nullable Throwable> whenDone = this::done;
             ask(Objects.requireNonNull(member.group())).whenComplete(whenDone);
@@ -264,7 +264,8 @@ final class StoreClients implements Workload<KvResult> {
             }
             Throwable why = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
             if (!(why instanceof RaftException known)) {
-                cluster.failed(new AssertionError("a call ended with no RaftException", failure));
+                cluster.failed(
+                        new AssertionError("a request failed with an exception other than RaftException", failure));
             } else if (known.effect() == RaftException.Effect.NONE) {
                 refused++;
                 refusedForSure();

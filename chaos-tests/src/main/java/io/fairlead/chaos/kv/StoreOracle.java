@@ -82,7 +82,7 @@ final class StoreOracle {
         long serial = asker == 0 ? -command.index() : asker;
         Message request = asker == 0 ? Requests.decisionIn(command.payload()) : asked.get(serial);
         if (request == null || refused.contains(serial)) {
-            fail("S2", "commands take effect once", "command " + serial + " at " + command.index() + " was refused");
+            fail("S2", "commands take effect once", "command " + serial + " at " + command.index() + " was rejected");
             return;
         }
         Effect effect = effects.get(serial);
@@ -126,7 +126,10 @@ final class StoreOracle {
         }
         Long end = ended.get(grant);
         if (end != null && end < until && end > asked) {
-            fail("S7", "a lease that is renewed lives", "lease " + lease + " was renewed and had expired at " + end);
+            fail(
+                    "S7",
+                    "a renewed lease does not expire early",
+                    "lease " + lease + " was renewed and had expired at " + end);
         }
     }
 
@@ -141,9 +144,8 @@ final class StoreOracle {
         if (promises.getOrDefault(grant, 0L) > now) {
             fail(
                     "S7",
-                    "a lease that is renewed lives",
-                    "lease " + lease + " expires at " + now + ", somebody was promised that it lives until "
-                            + promises.get(grant));
+                    "a renewed lease does not expire early",
+                    "lease " + lease + " expires at " + now + ", but was renewed until " + promises.get(grant));
         }
     }
 
@@ -157,7 +159,7 @@ final class StoreOracle {
         if (!found.equals(expected)) {
             fail(
                     "S5",
-                    "stores come back as they were",
+                    "stores recover their state",
                     "member " + member + " at " + index + " has " + found + ", not " + expected);
         }
     }
@@ -169,7 +171,8 @@ final class StoreOracle {
             fail(
                     "S4",
                     "equal logs make equal stores",
-                    "member " + member + " has another hash at revision " + revision + " compacted at " + compacted);
+                    "member " + member + " has a different hash at revision " + revision + " compacted at "
+                            + compacted);
         }
     }
 
@@ -179,7 +182,7 @@ final class StoreOracle {
     void refused(long serial) {
         refused.add(serial);
         if (effects.containsKey(serial)) {
-            fail("S2", "commands take effect once", "command " + serial + " is refused but stands in the log");
+            fail("S2", "commands take effect once", "command " + serial + " was rejected but is in the log");
         }
     }
 
@@ -192,7 +195,7 @@ final class StoreOracle {
                     "S3",
                     "histories are linearizable",
                     "command " + serial + " was answered by member " + member + "; its effect is " + effect
-                            + ", before it was called " + floor + " was");
+                            + ", but index " + floor + " was acknowledged before it was sent");
             return floor;
         }
         same(member, "command " + serial, request, Answer.of(result, Requests.responseTo(request)), effect.answer);
@@ -210,7 +213,7 @@ final class StoreOracle {
                     ? range.getRevision() > floor
                     : result.error() == KvError.COMPACTED && range.getRevision() < model.compacted();
             if (!right) {
-                fail("S1", "answers are the model's", "member " + member + " answers " + range + " " + result);
+                fail("S1", "results match the model", "member " + member + " answers " + range + " " + result);
             }
         } else if (result.revision() < floor || result.revision() > model.revision()) {
             fail(
@@ -228,7 +231,10 @@ final class StoreOracle {
     void watched(long member, long from, List<Event> events, KvResult result, long compacted) {
         if (result.isError()) {
             if (result.error() != KvError.COMPACTED || from >= model.compacted()) {
-                fail("S6", "watchers miss nothing", "member " + member + " refuses to show " + from + ": " + result);
+                fail(
+                        "S6",
+                        "watchers miss nothing",
+                        "member " + member + " rejects a watch from revision " + from + ": " + result);
             }
             return;
         }
@@ -243,15 +249,18 @@ final class StoreOracle {
                     fail(
                             "S6",
                             "watchers miss nothing",
-                            "member " + member + " shows from revision " + from + " on as change " + next + ": " + found
-                                    + ", not " + expected);
+                            "member " + member + " returns for a watch from revision " + from + " as event " + next
+                                    + ": " + found + ", not " + expected);
                     return;
                 }
                 next++;
             }
         }
         if (next != events.size()) {
-            fail("S6", "watchers miss nothing", "member " + member + " shows from revision " + from + " on " + events);
+            fail(
+                    "S6",
+                    "watchers miss nothing",
+                    "member " + member + " returns for a watch from revision " + from + " on " + events);
         }
     }
 
@@ -269,7 +278,7 @@ final class StoreOracle {
                 fail(
                         "S6",
                         "watchers miss nothing",
-                        "member " + member + " tells of revision " + revision + " " + found + ", not " + expected);
+                        "member " + member + " delivers for revision " + revision + " " + found + ", not " + expected);
                 return revision;
             }
             next += expected.size();
@@ -300,7 +309,8 @@ final class StoreOracle {
             fail(
                     "S6",
                     "watchers miss nothing",
-                    "member " + member + " says that " + next + " is gone, compacted at " + compacted);
+                    "member " + member + " reports that revision " + next + " is unavailable, compacted at "
+                            + compacted);
         }
     }
 
@@ -308,7 +318,7 @@ final class StoreOracle {
         if (!found.equals(expected)) {
             fail(
                     "S1",
-                    "answers are the model's",
+                    "results match the model",
                     "member " + member + " answers " + what + ", " + Answer.of(request) + ", with " + found + ", not "
                             + expected);
         }

@@ -23,7 +23,7 @@ public final class StoreSimulation {
         try (Stores stores = new Stores(scenario.seed())) {
             return Simulation.run(scenario, stores.subject(scenario.load()), echo);
         } catch (IOException e) {
-            throw new UncheckedIOException("no directory for the stores", e);
+            throw new UncheckedIOException("cannot create or delete the directory for the stores", e);
         }
     }
 }

@@ -117,7 +117,7 @@ final class StreamWatcher {
 
         @Override
         public void refused(Refusal refusal, long revision) {
-            oracle.fail("S6", "watchers miss nothing", "member " + member.id() + " refuses a watcher: " + refusal);
+            oracle.fail("S6", "watchers miss nothing", "member " + member.id() + " rejects a watch: " + refusal);
         }
 
         @Override

@@ -77,7 +77,7 @@ public record Bounds(int voters, int spares, int messages, long left) {
         }
         return text.append(", at most ")
                 .append(messages)
-                .append(" messages under way")
+                .append(" messages in flight")
                 .toString();
     }
 }

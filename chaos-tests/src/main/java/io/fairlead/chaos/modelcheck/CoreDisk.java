@@ -48,7 +48,7 @@ public final class CoreDisk {
         }
         for (Entry entry : batch.entries()) {
             if (entry.index() != last().index() + 1) {
-                throw new AssertionError("entry " + entry + " is written behind " + last());
+                throw new AssertionError("entry " + entry + " is written after " + last());
             }
             entries.add(entry);
         }

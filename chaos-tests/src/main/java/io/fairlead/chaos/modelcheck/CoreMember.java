@@ -206,12 +206,12 @@ public final class CoreMember implements Outbox {
 
     @Override
     public void repaired(String why) {
-        events.accept("is whole again: " + why);
+        events.accept("is repaired: " + why);
     }
 
     @Override
     public void foundersAwaited(SortedSet<Long> silent) {
-        events.accept("waits for " + silent + " to found the cluster");
+        events.accept("waits for " + silent + " to bootstrap the cluster");
     }
 
     @Override

@@ -118,7 +118,7 @@ final class Fingerprint {
         } else if (object.getClass().getName().startsWith(OURS)) {
             addFields(object);
         } else {
-            throw new IllegalArgumentException("what makes two of these alike? " + object.getClass());
+            throw new IllegalArgumentException("no fingerprint is defined for " + object.getClass());
         }
     }
 

@@ -130,7 +130,7 @@ final class Laws {
         long written = sender.hardState.term();
         require(
                 written > term || (written == term && sender.hardState.votedFor() == candidate),
-                sender.id + " tells its vote of term " + term + " before it is on disk");
+                sender.id + " sends its vote of term " + term + " before it is on disk");
     }
 
     long fingerprint() {

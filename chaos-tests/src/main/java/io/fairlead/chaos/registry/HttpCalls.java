@@ -49,7 +49,7 @@ final class HttpCalls {
     void send(@Nullable SimulatedServer server, Request request, Consumer<Response> then) {
         Call call = new Call(request, then);
         if (server != null) {
-            run.cluster().trace().add(server.id(), "is called:", request);
+            run.cluster().trace().add(server.id(), "receives request:", request);
             run.after(latency(), () -> server.eventLoop().execute(() -> call.handleAt(server)));
         }
     }

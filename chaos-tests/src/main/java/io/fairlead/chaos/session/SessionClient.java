@@ -202,7 +202,7 @@ final class SessionClient {
     }
 
     private void close(Connection current) {
-        clients.cluster().trace().add(current.door().member().id(), "is left for good by", current.session());
+        clients.cluster().trace().add(current.door().member().id(), "is asked to close", current.session());
         BiConsumer<@Nullable Void, @Nullable Throwable> closed = (none, failure) -> {};
         current.session().close().whenComplete(closed);
         forget();
@@ -246,10 +246,10 @@ final class SessionClient {
         }
         Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
         if (!(cause instanceof RaftException why)) {
-            clients.judge().violated("X3", "honest outcomes", member, "a command ended with " + cause);
+            clients.judge().violated("X3", "reported outcomes are correct", member, "a command ended with " + cause);
             return;
         }
-        clients.cluster().trace().add(member, "refuses #" + command.serial + " of " + current.session() + ":", why);
+        clients.cluster().trace().add(member, "rejects #" + command.serial + " of " + current.session() + ":", why);
         if (why instanceof GroupStoppedException) {
             return; // The command will be retried on another member.
         }
@@ -258,7 +258,11 @@ final class SessionClient {
                 && why instanceof OutcomeUnknownException
                 && why.toString().contains(FORGOTTEN)) {
             clients.judge()
-                    .violated("X6", "kept until answered", member, "#" + command.serial + " was given up: " + why);
+                    .violated(
+                            "X6",
+                            "results are kept until the client has them",
+                            member,
+                            "#" + command.serial + " had its result discarded: " + why);
         }
         command.isOver = true;
         if (why.effect() == Effect.NONE) {

@@ -240,7 +240,7 @@ public final class SessionClients implements Workload<Answer<Long>> {
 
     @Override
     public String summary() {
-        return acknowledged + " acknowledged, " + refused + " refused, " + unknown + " unknown, " + expired
+        return acknowledged + " acknowledged, " + refused + " rejected, " + unknown + " unknown, " + expired
                 + " of expired sessions";
     }
 }

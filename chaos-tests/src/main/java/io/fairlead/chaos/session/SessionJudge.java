@@ -41,7 +41,8 @@ final class SessionJudge {
                     "I15", "exactly once", member, "command " + serial + " took effect as " + known + " and " + effect);
         }
         if (withoutEffect.contains(serial)) {
-            violated("I15", "exactly once", member, "command " + serial + " was refused, and took " + effect);
+            violated(
+                    "I15", "exactly once", member, "command " + serial + " was rejected, but took effect as " + effect);
         }
     }
 
@@ -49,7 +50,11 @@ final class SessionJudge {
     void answered(long member, long serial, long answer) {
         Effect effect = effects.get(serial);
         if (effect == null || effect.answer() != answer) {
-            violated("X5", "the first answer", member, "command " + serial + " took " + effect + ", answer " + answer);
+            violated(
+                    "X5",
+                    "retries return the original result",
+                    member,
+                    "command " + serial + " took effect as " + effect + ", but the client received " + answer);
         }
     }
 
@@ -58,7 +63,11 @@ final class SessionJudge {
         withoutEffect.add(serial);
         Effect effect = effects.get(serial);
         if (effect != null) {
-            violated("X3", "honest outcomes", member, "command " + serial + " is said to have no effect: " + effect);
+            violated(
+                    "X3",
+                    "reported outcomes are correct",
+                    member,
+                    "command " + serial + " was reported as having no effect, but has " + effect);
         }
     }
 
@@ -67,7 +76,11 @@ final class SessionJudge {
         int digest = Arrays.hashCode(state);
         Integer other = states.putIfAbsent(index, digest);
         if (other != null && other != digest) {
-            violated("I16", "equal logs make equal states", member, "another state, or table, at " + index);
+            violated(
+                    "I16",
+                    "equal logs make equal states",
+                    member,
+                    "different state or session table at index " + index);
         }
     }
 

@@ -72,7 +72,13 @@ public final class SimNetwork {
 
     /** Delivers a message that was intercepted, or a copy of one, unless its link is blocked. */
     public void deliverNow(long groupId, RaftMessage message) {
-        deliver((int) message.to(), groupId, message, link(message.from(), message.to()), scheduler.now(), "gets late");
+        deliver(
+                (int) message.to(),
+                groupId,
+                message,
+                link(message.from(), message.to()),
+                scheduler.now(),
+                "gets delayed");
     }
 
     /** Returns the mutable fault settings of the link from one member to another. */
@@ -127,7 +133,7 @@ public final class SimNetwork {
         boolean known = receivers[to] != null && isWelcome(cluster, to);
         if (link.blocked || !known) {
             counts.cut++;
-            trace.add(from, known ? "cut off" : "not there", message);
+            trace.add(from, known ? "blocked by partition:" : "receiver unavailable:", message);
             if (random.chance(0.3)) {
                 tellUnreachable(from, to);
             }
@@ -155,7 +161,7 @@ public final class SimNetwork {
             scheduler.at(late, label, () -> {
                 if (replaying && isWelcome(cluster, to)) {
                     counts.replayed++;
-                    deliver(to, groupId, message, link, base, "gets, late and again,");
+                    deliver(to, groupId, message, link, base, "gets a delayed duplicate of");
                 }
             });
         }

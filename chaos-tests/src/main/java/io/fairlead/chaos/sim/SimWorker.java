@@ -88,7 +88,7 @@ final class SimWorker implements Worker {
         spins = delayNanos <= 0 ? spins + 1 : 0;
         if (spins == MAX_SPINS) {
             life.failed(new AssertionError(
-                    "L6 nobody spins: " + this + " wants to be called again at once, " + MAX_SPINS + " times on end"));
+                    "L6 no busy loops: " + this + " scheduled a task without delay " + MAX_SPINS + " times in a row"));
         }
         Timed timer = new Timed(task);
         life.scheduler.at(life.scheduler.now() + life.clock.toVirtual(Math.max(0, delayNanos)), timer);

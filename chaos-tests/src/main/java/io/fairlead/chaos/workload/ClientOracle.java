@@ -40,13 +40,14 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
     public void onApplied(MemberView member, Command command) {
         long serial = MapCommand.serialOf(command.payload());
         if (refused.contains(serial)) {
-            throw violation("command " + serial + ", refused as having no effect, is applied at " + command.index());
+            throw violation("command " + serial + ", rejected as having no effect, is applied at " + command.index());
         }
         Effect known = effects.get(serial);
         if (known == null && command.index() > replayed) {
             replay(MapCommand.decode(command.payload()), command.index());
         } else if (known == null || known.index() != command.index()) {
-            throw violation("command " + serial + " is applied at " + command.index() + ", known is " + known);
+            throw violation("command " + serial + " is applied at " + command.index() + ", but its recorded effect is "
+                    + known);
         }
     }
 
@@ -82,7 +83,7 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
         refused.add(serial);
         Effect effect = effects.get(serial);
         if (effect != null) {
-            throw violation("command " + serial + " is refused as having no effect, but there is: " + effect);
+            throw violation("command " + serial + " was rejected as having no effect, but has " + effect);
         }
     }
 
@@ -90,7 +91,7 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
     void acknowledged(long serial, KvModel.Input input, MapMachine.Result result) {
         Effect effect = effects.get(serial);
         if (effect == null || effect.index() != result.index() || effect.done() != (result.value() == 1)) {
-            throw violation("command " + serial + " was answered " + result + ", the log says " + effect);
+            throw violation("command " + serial + " was answered " + result + ", but the log has " + effect);
         }
         if (effect.done()) {
             floors.merge(input.key(), result.index(), Math::max);
@@ -118,7 +119,8 @@ final class ClientOracle extends Invariant implements Invariant.SeesCommands {
             return;
         }
         if (!Long.valueOf(key).equals(keyOfValue.get(result.value())) || !result.equals(written.get(result.value()))) {
-            throw violation("key " + key + " was read as " + result + ", the log says " + written.get(result.value()));
+            throw violation(
+                    "key " + key + " was read as " + result + ", but the log has " + written.get(result.value()));
         }
         floors.merge(key, result.index(), Math::max);
     }

@@ -20,7 +20,7 @@ final class EqualContent extends Invariant implements Invariant.SeesCommands {
         if (member instanceof SimMember<?> simulated && simulated.machine() instanceof MapMachine machine) {
             Long other = digests.putIfAbsent(machine.appliedIndex(), machine.digest());
             if (other != null && other != machine.digest()) {
-                throw violation("member " + member.id() + " has another content at " + machine.appliedIndex());
+                throw violation("member " + member.id() + " has different content at index " + machine.appliedIndex());
             }
         }
     }

@@ -165,7 +165,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
 
     @Override
     public String summary() {
-        return acknowledged + " acknowledged, " + refused + " refused, " + unknown + " unknown";
+        return acknowledged + " acknowledged, " + refused + " rejected, " + unknown + " unknown";
     }
 
     @Override
@@ -291,7 +291,7 @@ public final class MapClients implements Workload<MapMachine.Result> {
                 return;
             }
             Call call = new Call(this, member, input, mayBeOld);
-            cluster.trace().add(member.id(), "is called:", call);
+            cluster.trace().add(member.id(), "receives request:", call);
             call.begin(group);
         }
     }
@@ -399,11 +399,12 @@ public final class MapClients implements Workload<MapMachine.Result> {
 
         private void failed(@Nullable Throwable failure) {
             if (!(failure instanceof RaftException known)) {
-                cluster.failed(new AssertionError("a call ended with no RaftException", failure));
+                cluster.failed(
+                        new AssertionError("a request failed with an exception other than RaftException", failure));
                 return;
             }
             close();
-            cluster.trace().add(member.id(), "refuses " + this + ":", known);
+            cluster.trace().add(member.id(), "rejects " + this + ":", known);
             if (known.effect() == RaftException.Effect.NONE) {
                 refused++;
                 checked(() -> oracle.refused(serial));

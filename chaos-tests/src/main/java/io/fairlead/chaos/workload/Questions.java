@@ -97,9 +97,11 @@ final class Questions {
         }
         return switch ((int) (number % 8)) {
             case 0 -> new CompletableFuture<>();
-            case 1 -> CompletableFuture.failedFuture(new NotAcceptedException(Refusal.OVERLOADED, 0, "not now"));
-            case 2 -> CompletableFuture.failedFuture(new IllegalStateException("it does not know"));
-            default -> throw new IllegalStateException("it cannot even say that");
+            case 1 ->
+                CompletableFuture.failedFuture(new NotAcceptedException(Refusal.OVERLOADED, 0, "injected rejection"));
+            case 2 ->
+                CompletableFuture.failedFuture(new IllegalStateException("injected asynchronous handler failure"));
+            default -> throw new IllegalStateException("injected synchronous handler failure");
         };
     }
 
@@ -116,7 +118,7 @@ final class Questions {
         boolean fine = given == null ? failure instanceof RaftException : isRight.test(given);
         if (!fine && member.life() == life) {
             cluster.failed(new AssertionError(
-                    "Q1 questions get their own answer, or a failure that says so: member " + member.id() + " was told "
+                    "Q1 each query gets its own response, or a RaftException: member " + member.id() + " returned "
                             + given,
                     failure));
         }

@@ -202,7 +202,7 @@ class LinearizabilityCheckerTest {
                     .as(() -> history.toString())
                     .isEqualTo(expected);
             assertThat(checker.checkInOrder(history).isLinearizable())
-                    .as(() -> "whatever order is suggested: " + history)
+                    .as(() -> "verdict with a suggested order: " + history)
                     .isEqualTo(expected);
         }
         assertThat(illegal).isBetween(2_000, 18_000);

@@ -13,7 +13,7 @@ class SimulateTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--faults=net      | no fault is called net; there are ",
+                "--faults=net      | unknown fault net; valid faults are ",
                 "--nodes=x         | --nodes must be a number or a range, such as 3 or 3..5, not x",
                 "--nodes=9         | the number of voters must be a range within 1 to 7, not 9 to 9",
                 "--nodes=5..3      | the number of voters must be a range within 1 to 7, not 5 to 3",

@@ -135,6 +135,8 @@ class QuietGroupsTest {
                 leaders.add(id);
             }
         }
-        assertThat(leaders).as("the new one, and the one that stands still").hasSize(2);
+        assertThat(leaders)
+                .as("the new leader, and the stopped one whose state is frozen")
+                .hasSize(2);
     }
 }

@@ -38,7 +38,7 @@ record ScriptedCluster(SimCluster<Long> cluster, LongFunction<Object> states) {
     }
 
     void awaitEqualMembers() {
-        await("L3 all members have the same", this::allAreEqual);
+        await("L3 all members converge", this::allAreEqual);
     }
 
     private boolean allAreEqual() {

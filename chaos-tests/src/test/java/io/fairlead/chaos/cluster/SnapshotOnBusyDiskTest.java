@@ -60,7 +60,9 @@ class SnapshotOnBusyDiskTest {
                 .allSatisfy(member -> assertThat(member.disk().files())
                         .as("snapshots of member " + member.id())
                         .anySatisfy((file, bytes) -> assertThat(bytes).isGreaterThan(SNAPSHOT_BYTES)));
-        assertThat(server(leader).term()).as("nobody took the leader for dead").isEqualTo(term);
+        assertThat(server(leader).term())
+                .as("term, which an election would increase")
+                .isEqualTo(term);
         assertThat(latencies).as("nanoseconds until a write was answered").hasSize(WRITES);
         assertThat(Collections.max(latencies)).isLessThan(BOUND_NANOS);
     }

@@ -56,7 +56,7 @@ class CoverageTest {
         assertThat(printed.toString(StandardCharsets.UTF_8))
                 .contains("in 1 of 4")
                 .containsPattern("never +return -value;")
-                .containsPattern("1 of 2 ways +if \\(value < 0\\)")
+                .containsPattern("1 of 2 branches +if \\(value < 0\\)")
                 .containsPattern("in 1 +return 7;");
     }
 

@@ -27,9 +27,8 @@ class DisasterSimulationTest {
             lost += outcome.lost();
             returned += outcome.returned();
         }
-        System.out.printf("%d of %d recovered, %d writes lost, %d back%n", recovered, SEEDS, lost, returned);
-        assertThat(recovered)
-                .as("disasters after which there was a survivor to go on with")
-                .isGreaterThan(SEEDS / 2);
+        System.out.printf(
+                "%d of %d recovered, %d writes lost, %d old members restarted%n", recovered, SEEDS, lost, returned);
+        assertThat(recovered).as("runs that recovered from a survivor").isGreaterThan(SEEDS / 2);
     }
 }

@@ -80,7 +80,9 @@ class DisasterRecoveryTest {
 
             nodes.start(OLD_CLUSTER, 1, nodes.membership(1, 2, 3));
             nodes.start(OLD_CLUSTER, 2, nodes.membership(1, 2, 3));
-            assertThat(nodes.add(1, 0, 1000)).as("they are a cluster yet").isEqualTo(WRITES + 1000);
+            assertThat(nodes.add(1, 0, 1000))
+                    .as("the old members still form a cluster")
+                    .isEqualTo(WRITES + 1000);
             nodes.start(cluster, 4, Membership.of());
             nodes.start(cluster, 5, Membership.of());
             for (int group = 0; group < CounterNodes.GROUPS; group++) {
@@ -95,7 +97,7 @@ class DisasterRecoveryTest {
 
             nodes.stop(3);
             nodes.barrier(4, 0);
-            assertThat(nodes.add(5, 0, 1)).as("the new members know all").isEqualTo(WRITES + 51);
+            assertThat(nodes.add(5, 0, 1)).as("the new members have all writes").isEqualTo(WRITES + 51);
         }
     }
 
@@ -118,7 +120,7 @@ class DisasterRecoveryTest {
                 nodes.change(3, group, nodes.membership(1, 2, 3));
                 assertThat(nodes.add(1, group, 1)).isEqualTo(WRITES + 1);
             }
-            Awaitility.await("both are whole")
+            Awaitility.await("both members are repaired")
                     .until(() -> Stream.of(1L, 2L)
                             .allMatch(id -> nodes.group(id, 0).status().standing() == Standing.WHOLE));
             nodes.stop(3);

@@ -42,7 +42,7 @@ abstract sealed class LargeState implements StateMachine<Long> {
         for (int length; (length = in.readNBytes(found, 0, BLOCK_BYTES)) > 0; number++) {
             fill(expected, number);
             if (length < BLOCK_BYTES || !expected.equals(ByteBuffer.wrap(found))) {
-                throw new IOException("block " + number + " is damaged");
+                throw new IOException("block " + number + " is corrupt");
             }
         }
         return number;

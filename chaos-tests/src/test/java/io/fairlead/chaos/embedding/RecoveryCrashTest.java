@@ -182,7 +182,7 @@ class RecoveryCrashTest {
             boolean isOld = Survivor.in(mount(Long.MAX_VALUE, false)).equals(before);
             disk.crash();
             assertThat(Survivor.in(mount(Long.MAX_VALUE, false)).equals(before))
-                    .as("what a restart of the process saw is what a crash leaves")
+                    .as("a power loss preserves the state seen after a process restart")
                     .isEqualTo(isOld);
             if (!isOld) {
                 isNew();

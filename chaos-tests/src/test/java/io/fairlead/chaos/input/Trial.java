@@ -39,7 +39,7 @@ final class Trial {
         }
         byte[] written = trial.read(input);
         if (written != null && written.length > 0 && !Arrays.equals(written, trial.read(written))) {
-            throw trial.failure("does not read what it wrote, " + shown(written), null);
+            throw trial.failure("fails the round trip of " + shown(written), null);
         }
     }
 

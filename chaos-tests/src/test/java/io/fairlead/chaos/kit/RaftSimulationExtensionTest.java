@@ -69,9 +69,10 @@ class RaftSimulationExtensionTest {
 
     @Test
     void a_rule_that_is_broken_after_a_restart_is_found() {
-        assertThatThrownBy(() -> run(simulated(Forgetful::new).always("money stays", bank -> bank.total() == 500)))
+        assertThatThrownBy(() ->
+                        run(simulated(Forgetful::new).always("total is constant", bank -> bank.total() == 500)))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("K1 money stays")
+                .hasMessageContaining("K1 total is constant")
                 .hasMessageContaining("-Dfairlead.seed=")
                 .hasMessageContaining("these are enough:");
     }
@@ -126,8 +127,8 @@ class RaftSimulationExtensionTest {
 
     @Test
     void what_holds_only_in_the_end_is_looked_at_in_the_end() {
-        assertThatThrownBy(() -> run(simulated(Bank::new).finallyHolds("somebody is rich", bank -> false)))
-                .hasMessageContaining("K3 somebody is rich");
+        assertThatThrownBy(() -> run(simulated(Bank::new).finallyHolds("always false", bank -> false)))
+                .hasMessageContaining("K3 always false");
     }
 
     @Test

@@ -188,7 +188,7 @@ class LogFaultsTest {
         long batches = 100 * (36 + 5 * (Entry.HEADER_BYTES + 20));
         assertThat(log.sizeBytes() - bytes).isEqualTo(batches);
         assertThat(crashes.writtenBytes() - written)
-                .as("with the zeros that fill each block up once")
+                .as("bytes written, including the zero padding of each block")
                 .isBetween(batches, 2 * batches + 4096);
     }
 
@@ -256,7 +256,7 @@ class LogFaultsTest {
         log.compact(20);
         assertThat(log.firstIndex()).isGreaterThan(1);
         assertThat(log.read(30, 40, 1 << 20))
-                .as("what is not synced is not read")
+                .as("unsynced entries are not readable")
                 .hasSize(1);
         assertThat(synced).isNotDone();
 

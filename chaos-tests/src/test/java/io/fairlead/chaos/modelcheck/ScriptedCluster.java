@@ -100,7 +100,7 @@ final class ScriptedCluster {
             }
             case "snapshot" -> step(id, member -> member.takeSnapshot(now));
             case "install" -> step(id, member -> member.installSnapshot(now));
-            default -> throw new IllegalArgumentException("what is '" + String.join(" ", words) + "'?");
+            default -> throw new IllegalArgumentException("unknown command '" + String.join(" ", words) + "'");
         }
     }
 

@@ -12,7 +12,7 @@ public final class LeaseInput {
     public static List<Decoder> decoders() {
         byte[] question = new byte[1 + 2 * 9];
         question[0] = 1;
-        return List.of(new Decoder("leases: questions", List.of(question), IllegalArgumentException.class, input -> {
+        return List.of(new Decoder("leases: requests", List.of(question), IllegalArgumentException.class, input -> {
             Question asked = Question.decode(ByteBuffer.wrap(input));
             ByteBuffer answer = asked.newAnswer();
             for (int i = 0; i < asked.size(); i++) {

@@ -10,7 +10,7 @@ public final class VersionInput {
         version.read(input, 0, input.length, 0, false);
         if (version.key().length + version.value().length > input.length
                 || version.toBytesWithoutValue().length > input.length) {
-            throw new IllegalStateException("it has more than it was made of");
+            throw new IllegalStateException("the decoded version is larger than its input");
         }
         return version.toBytes();
     }

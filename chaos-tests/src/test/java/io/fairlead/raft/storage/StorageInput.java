@@ -37,7 +37,7 @@ public final class StorageInput {
                     SegmentHeader header = SegmentHeader.decode(ByteBuffer.wrap(input));
                     return header == null ? null : bytes(header.encode());
                 }),
-                new Decoder("log: what was lost", List.of(damageNote()), IOException.class, input -> {
+                new Decoder("log: corruption marker", List.of(damageNote()), IOException.class, input -> {
                     Disk disk = disk("log/damage", input);
                     DamageNote note = DamageNote.read(disk, "log");
                     return note == null ? null : written(disk, note);

@@ -83,7 +83,7 @@ class BrokenConnectionTest {
             StringBuilder answer = new StringBuilder();
             while (answer.indexOf(KEY) < 0) {
                 int next = socket.getInputStream().read();
-                assertThat(next).as("there is more behind %s", answer).isNotNegative();
+                assertThat(next).as("next response byte after %s", answer).isNotNegative();
                 answer.append((char) next);
             }
         }

@@ -56,7 +56,7 @@ public final class PeerInput {
                         MalformedFrameException.class,
                         body -> body(out -> HandshakeCodec.encode(first(body, HandshakeCodec::decodeHello), out))),
                 new Decoder(
-                        "peer: answer to a hello",
+                        "peer: hello response",
                         List.of(body(out -> HandshakeCodec.encode(
                                 new HelloReply(HandshakeRefusal.VERSION, "too old", 1, 0, 0xC1, 0xB, 7, 1 << 20),
                                 out))),

@@ -35,7 +35,7 @@ public final class EurekaInput {
     public static List<Decoder> decoders() {
         return List.of(
                 Decoder.ofText("eureka: registrations", WebException.class, EurekaInput::reread, JSON, XML),
-                Decoder.ofText("eureka: what peers pass on", WebException.class, EurekaInput::readBatch, BATCH));
+                Decoder.ofText("eureka: peer replication", WebException.class, EurekaInput::readBatch, BATCH));
     }
 
     private static byte @Nullable [] readBatch(byte[] input) {
