@@ -33,6 +33,7 @@ final class Fingerprint {
             "ackedSendNanos",
             "contactNanos",
             "countingArrivalNanos",
+            "quorumArrivalNanos",
             "lastVoteNanos",
             "latency",
             "pendingSnapshotSince",
@@ -44,13 +45,18 @@ final class Fingerprint {
             "steps",
             "timeoutNanos",
             "batches",
+            "lastBatchNumber",
             "batch",
             "number",
             "life",
-            "quiet", // Groups never quiesce here, because no node heartbeats are simulated.
+            "processRun",
+            "quiet",
+            "quiesced",
+            "quiescence", // Groups never quiesce here, because no node heartbeats are simulated.
             "outbox",
             "settings",
-            "dispatch");
+            "dispatch",
+            "dispatcher");
 
     /** The server components that have several references. Each is hashed only once, through the server. */
     private static final Set<String> PARTS_OF_SERVER = Set.of(
@@ -60,7 +66,9 @@ final class Fingerprint {
             "ConfigurationHistory",
             "Elections",
             "Following",
-            "ForwardedProposals");
+            "AppendEntriesHandler",
+            "ForwardedProposals",
+            "ProposalForwarder");
 
     private static final Map<Class<?>, Field[]> FIELDS = new ConcurrentHashMap<>();
 

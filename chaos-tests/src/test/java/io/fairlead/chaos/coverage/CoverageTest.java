@@ -67,7 +67,7 @@ class CoverageTest {
         String name = Example.class.getName();
         byte[] code;
         try (InputStream original =
-                Objects.requireNonNull(Example.class.getResourceAsStream("CoverageTest$Example.class"))) {
+                Objects.requireNonNull(Example.class.getResourceAsStream("/" + name.replace('.', '/') + ".class"))) {
             code = new Instrumenter(runtime).instrument(original, name);
         }
         ClassLoader loader = new ClassLoader(CoverageTest.class.getClassLoader()) {
