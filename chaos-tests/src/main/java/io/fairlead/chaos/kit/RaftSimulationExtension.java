@@ -52,17 +52,18 @@ final class RaftSimulationExtension implements ParameterResolver, InvocationInte
         long start = only != null ? only : Long.getLong("fairlead.start", wanted.start());
         long seeds = only != null ? 1 : Integer.getInteger("fairlead.seeds", wanted.seeds());
         for (long seed = start; seed < start + seeds; seed++) {
-            run(simulated, Scenario.of(seed, limits), only != null);
+            run(simulated, Scenario.of(seed, limits), only != null, MAX_SHRINK_NANOS);
         }
     }
 
-    static <M extends StateMachine<R>, R> void run(Simulated<M, R> simulated, Scenario scenario, boolean echo) {
+    static <M extends StateMachine<R>, R> void run(
+            Simulated<M, R> simulated, Scenario scenario, boolean echo, long maxShrinkNanos) {
         SimulationResult result = runOnce(simulated, scenario, echo);
         if (result.failure().isEmpty()) {
             return;
         }
         Shrinker.Shrunk shrunk =
-                Shrinker.shrink(scenario, result, smaller -> runOnce(simulated, smaller, false), MAX_SHRINK_NANOS);
+                Shrinker.shrink(scenario, result, smaller -> runOnce(simulated, smaller, false), maxShrinkNanos);
         FailureReport report = shrunk.result().failure().orElseThrow();
         StringBuilder text = new StringBuilder("seed " + scenario.seed() + " fails: " + report.what());
         text.append("\nto reproduce: -Dfairlead.seed=").append(scenario.seed());

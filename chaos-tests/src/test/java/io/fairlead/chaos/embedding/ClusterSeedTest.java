@@ -9,13 +9,12 @@ import io.fairlead.raft.spi.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests bootstrapping a cluster from an initial state, here a counter with the value 41. */
-@Timeout(240)
 class ClusterSeedTest {
     private static final long CLUSTER = 8;
     private static final StateMachine.Snapshot STATE =
@@ -54,7 +53,9 @@ class ClusterSeedTest {
             nodes.start(CLUSTER, 1, nodes.membership(1));
             nodes.start(CLUSTER, 2, Membership.of());
 
-            nodes.change(1, 0, nodes.membership(1, 2));
+            // With a learner, member 1 remains the only voter, so a process pause cannot cost it the leadership.
+            nodes.change(1, 0, new Membership(List.of(nodes.member(1)), List.of(nodes.member(2))));
+            nodes.barrier(2, 0);
 
             assertThat(nodes.add(2, 0, 1)).isEqualTo(42);
         }

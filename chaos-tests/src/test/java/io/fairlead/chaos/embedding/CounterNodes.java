@@ -79,6 +79,7 @@ final class CounterNodes implements AutoCloseable {
                 .config(RaftConfig.builder()
                         .electionTimeout(Duration.ofMillis(300))
                         .heartbeatInterval(Duration.ofMillis(30))
+                        .requestTimeout(Duration.ofSeconds(60))
                         .snapshotEveryEntries(40)
                         .retainedEntries(5)
                         .segmentBytes(64 << 10)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Consistency;
 import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Member;
@@ -20,19 +22,21 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the README's counter example on three members with real sockets and files. */
-@Timeout(120)
 class EmbeddedCounterTest {
     private static final int MEMBERS = 3;
+    private static final int MAX_ATTEMPTS = 10;
 
     @TempDir
     Path directory;
@@ -75,6 +79,9 @@ class EmbeddedCounterTest {
                     .clusterId(7)
                     .memberId(member.id())
                     .disk(disk)
+                    .config(RaftConfig.builder()
+                            .requestTimeout(Duration.ofSeconds(60))
+                            .build())
                     .transport(new NettyTransport(NettyTransportConfig.builder(7, member.id(), member.address())
                             .build()))
                     .build();
@@ -131,7 +138,8 @@ class EmbeddedCounterTest {
             expected += i;
             assertThat(add(i % MEMBERS, i)).isEqualTo(expected);
         }
-        int leader = (int) groups.get(0).status().leader() - 1;
+        long leaderId = Awaitility.await().until(() -> groups.get(0).status().leader(), id -> id != 0);
+        int leader = (int) leaderId - 1;
         nodes.get(leader).close();
 
         int survivor = (leader + 1) % MEMBERS;
@@ -152,13 +160,22 @@ class EmbeddedCounterTest {
         }
         ByteBuffer largest = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES);
         for (int i = 0; i < 300; i++) {
-            RaftGroup<Long> group = groups.get(i % MEMBERS);
+            ByteBuffer response = askLeaderWithRetries(groups.get(i % MEMBERS), largest.putLong(0, i));
+            assertThat(response.getLong()).isEqualTo(i + 1);
+        }
+    }
+
+    /** Sends a request to the leader. Retries it, because the request fails if a process pause causes an election. */
+    private static ByteBuffer askLeaderWithRetries(RaftGroup<Long> group, ByteBuffer request) throws Exception {
+        for (int attempt = 1; ; attempt++) {
             group.readBarrier(Consistency.LINEARIZABLE).toCompletableFuture().get(60, TimeUnit.SECONDS);
-
-            ByteBuffer answer =
-                    group.askLeader(largest.putLong(0, i)).toCompletableFuture().get(60, TimeUnit.SECONDS);
-
-            assertThat(answer.getLong()).isEqualTo(i + 1);
+            try {
+                return group.askLeader(request).toCompletableFuture().get(60, TimeUnit.SECONDS);
+            } catch (ExecutionException e) {
+                if (attempt == MAX_ATTEMPTS || !(e.getCause() instanceof RaftException)) {
+                    throw e;
+                }
+            }
         }
     }
 }

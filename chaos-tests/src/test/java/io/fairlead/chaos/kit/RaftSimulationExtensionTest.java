@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,8 @@ class RaftSimulationExtensionTest {
 
     private static void run(Simulated<Bank, Boolean> simulated) {
         for (long seed = 0; seed < 5; seed++) {
-            RaftSimulationExtension.run(simulated, Scenario.of(seed, RESTARTS), false);
+            // Shrinking must finish, or the report would depend on the machine's speed.
+            RaftSimulationExtension.run(simulated, Scenario.of(seed, RESTARTS), false, TimeUnit.DAYS.toNanos(1));
         }
     }
 

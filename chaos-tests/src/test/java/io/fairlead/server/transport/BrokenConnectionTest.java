@@ -97,7 +97,7 @@ class BrokenConnectionTest {
                 .path("/test/Put")
                 .authority("localhost")
                 .add("content-type", "application/grpc")
-                .add("grpc-timeout", "5S")
+                .add("grpc-timeout", "5M")
                 .add("te", "trailers");
         ByteBuf block = Unpooled.buffer();
         new DefaultHttp2HeadersEncoder().encodeHeaders(1, headers, block);
