@@ -27,14 +27,14 @@ final class AdminRequests {
         this.notifier = notifier;
     }
 
-    /** Registers somebody who waits, and names the change. */
+    /** Registers a caller's future, and returns the ID under which the core will report the outcome. */
     long add(CompletableFuture<Void> done) {
         long changeId = ++lastChangeId;
         waiting.put(changeId, done);
         return changeId;
     }
 
-    /** A change ended. */
+    /** Records the outcome of a membership change or leadership transfer, for delivery at the end of the step. */
     void ended(long changeId, Refusal refusal, String why, long leader) {
         CompletableFuture<Void> done = waiting.remove(changeId);
         if (done == null) {
@@ -55,7 +55,7 @@ final class AdminRequests {
         return leader == 0 ? "; no leader is known" : "; the leader is member " + leader;
     }
 
-    /** What has changed is published. */
+    /** Completes the futures of all finished requests. Call it after the new state has been published. */
     void answer() {
         if (!answers.isEmpty()) {
             answers.forEach(notifier::execute);
@@ -63,7 +63,7 @@ final class AdminRequests {
         }
     }
 
-    /** The group stops. */
+    /** Fails all pending requests because the group is stopping. */
     void failAll(RaftException failure) {
         waiting.values().forEach(done -> fail(done, failure));
         waiting.clear();

@@ -24,17 +24,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that owns the state machine: it applies everything that was committed since its last turn as one batch, then
- * publishes the applied index, then answers those who wait for it, in that order.
+ * Applies committed entries to the state machine, which it owns. It applies all queued entries as one batch, then
+ * publishes the applied index, and then completes the waiting proposals and reads.
  *
- * <p><b>Threads:</b> the applier's worker. Answers, and so the callers' callbacks, run there too.
+ * <p><b>Threads:</b> the applier's worker, which also runs the callers' callbacks.
  *
- * <p><b>Failure:</b> an exception of the state machine, or an entry that cannot be read, stops the group.
+ * <p><b>Failure:</b> an exception from the state machine, or an unreadable entry, stops the group. Skipping the entry
+ * would make this member's state differ from the others'.
  *
- * <p><b>Memory:</b> the core bounds the bytes it has handed out; a batch is cut at {@value CommandBatch#MAX_BYTES} bytes.
+ * <p><b>Memory:</b> the core limits the bytes that wait to be applied. A batch ends when it reaches
+ * {@value CommandBatch#MAX_BYTES} bytes.
  */
 final class Applier<R> {
-    /** How many entries, or bytes of them, pass before the state machine is asked again what it has made durable. */
+    /** The state machine's durable index is queried again after this many applied entries. */
     private static final int ENTRIES_BETWEEN_DURABLE_CHECKS = 1024;
 
     private static final int BYTES_BETWEEN_DURABLE_CHECKS = 16 << 20;
@@ -65,35 +67,37 @@ final class Applier<R> {
     private long uncheckedBytes;
     private long durableIndex;
 
-    // What is being collected: everything behind `applied` up to `collectedIndex`. Its term and index stand here by
-    // themselves, since an id of every entry would be garbage at once.
+    // The current batch holds the entries after `applied`, up to `collectedIndex`. Term and index are separate fields
+    // to avoid allocating an EntryId for every entry.
     private long collectedTerm;
     private long collectedIndex;
     private final CommandBatch<R> batch;
     private final List<ConfigurationAt> configurations = new ArrayList<>();
 
-    /** What the applier tells the loop. <b>Threads:</b> called on the applier's worker. */
+    /** Receives the applier's progress reports for the loop. <b>Threads:</b> called on the applier's worker. */
     interface Reports {
-        /** Everything up to {@code index} is applied; {@code configurations} are those among the entries. */
+        /** Reports that all entries up to {@code index} are applied, and which configurations the batch contained. */
         void applied(EntryId index, long durableIndex, List<ConfigurationAt> configurations);
 
-        /** The state machine contains the snapshot. */
+        /** Reports that the state machine now includes all entries of the snapshot. */
         void restored(SnapshotMeta snapshot);
 
-        /** The state is frozen and can be written; {@code draft} lacks size and checksum. */
+        /** Passes on a point-in-time view of the state for writing. {@code draft} has no size or checksum yet. */
         void frozen(SnapshotMeta draft, StateMachine.Snapshot state);
 
-        /** No snapshot can be taken now. */
+        /** Reports that a requested snapshot cannot be taken now. */
         void notWritten(IOException cause);
     }
 
     private record WaitingReads(long index, long number, ReadBatch reads) {}
 
     /**
-     * @param source what this member's life calls itself in the entries it proposes
-     * @param applied what the state machine contains
-     * @param replayedFrom the first entry that is handed in follows this one; those up to {@code applied} have no effect
-     * @param configuration the configuration in force at {@code replayedFrom}
+     * Creates the applier of a group.
+     *
+     * @param source the ID that marks the entries that this member has proposed since the group was opened
+     * @param applied the last entry that the state machine has applied
+     * @param replayedFrom replay starts after this entry; commands up to {@code applied} are skipped
+     * @param configuration the active configuration at {@code replayedFrom}
      */
     Applier(
             long groupId,
@@ -132,17 +136,17 @@ final class Applier<R> {
         this.stage = new Stage<>(worker, this::handle);
     }
 
-    /** Hands in work. Any thread. */
+    /** Queues a task for the applier. May be called from any thread. */
     void offer(ApplierTask task) {
         stage.offer(task);
     }
 
-    /** Tells if the caller is one of those who are being answered. Any thread. */
+    /** Returns whether the current thread is inside a proposal callback that this applier invoked. */
     boolean isAnsweringCaller() {
         return answering && worker.isCurrent();
     }
 
-    /** Lets somebody look at the state machine: at once if this is the thread that owns it, else between two batches. */
+    /** Runs a read of the state machine: immediately on the applier's thread, otherwise between two batches. */
     void read(Consumer<@Nullable RaftException> reader) {
         if (worker.isCurrent()) {
             reader.accept(stopped ? hasStopped() : null);
@@ -182,7 +186,7 @@ final class Applier<R> {
         void run() throws IOException;
     }
 
-    @SuppressWarnings("CatchingUnchecked") // A stage's root: whatever happens here stops the group, nothing else.
+    @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
     private void attempt(Work work) {
         if (!stopped) {
             try {
@@ -197,7 +201,7 @@ final class Applier<R> {
         if (task instanceof ApplierTask.Apply apply) {
             collect(apply);
         } else if (task instanceof ApplierTask.Release release) {
-            // Answered behind the batch: a read must not cut the batch of writes in two.
+            // Reads complete after the batch, so that a read does not split a batch of writes.
             waitingReads.add(new WaitingReads(release.index(), waitingNumber++, release.reads()));
         } else if (task instanceof ApplierTask.Restore restore) {
             applyCollected();
@@ -249,8 +253,10 @@ final class Applier<R> {
     private void collect(Entry entry, long committedNanos) {
         long index = entry.index();
         if (index <= collectedIndex) {
-            return; // A snapshot has brought it.
+            return; // An installed snapshot already includes this entry.
         }
+        // Every member must apply the same entries in the same order (State Machine Safety, §5.3 and figure 3). After a
+        // gap, this member's state would silently differ from the others'.
         if (index != collectedIndex + 1) {
             throw new IllegalStateException(
                     "entry " + entry.id() + " must not follow " + new EntryId(collectedTerm, collectedIndex));
@@ -275,7 +281,10 @@ final class Applier<R> {
         }
     }
 
-    /** The state machine was ahead of a log that was lost: this entry's effects are there. */
+    /**
+     * Skips an entry that the state machine applied before the log was lost, because applying it again would repeat its
+     * effect. Only its term and configuration are recorded.
+     */
     private void seenAgain(Entry entry) {
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configuration = new ConfigurationAt(entry.id(), Configuration.decode(entry.payload()));
@@ -297,6 +306,8 @@ final class Applier<R> {
         if (!configurations.isEmpty()) {
             configuration = configurations.get(configurations.size() - 1);
         }
+        // Callers get their results only after the whole batch is applied and its index is published. Otherwise a
+        // caller could read from this member and miss its own write (linearizability, §8).
         answering = true;
         batch.answer(begun);
         answering = false;
@@ -316,6 +327,10 @@ final class Applier<R> {
         configurations.clear();
     }
 
+    /**
+     * Completes the reads whose read index has been applied. A read that completed earlier could miss a write that
+     * another member has already acknowledged (D§6.4, step 4).
+     */
     private void releaseReads() {
         WaitingReads next;
         while ((next = waitingReads.peek()) != null
@@ -327,11 +342,14 @@ final class Applier<R> {
 
     private void restore(SnapshotMeta snapshot) throws IOException {
         EntryId last = snapshot.lastIncluded();
+        // An older snapshot would undo entries that the core will not pass to the applier again (§7).
         if (last.index() <= collectedIndex) {
             throw new IllegalStateException("snapshot " + last + " is not ahead of entry " + collectedIndex);
         }
         collectedTerm = last.term();
         collectedIndex = last.index();
+        // After the loss of the log, the state machine can be ahead of the snapshot. It keeps its state then, because
+        // the applied index must never decrease (figure 2): reads would return older data than before.
         if (last.index() >= applied.index()) {
             try (InputStream stream = snapshots.open(snapshot)) {
                 stateMachine.restore(stream, last.index());
@@ -347,6 +365,8 @@ final class Applier<R> {
     }
 
     private void freeze(long snapshotId) {
+        // A snapshot must record the term and configuration at its last entry (§7). Both are unknown until the replay
+        // reaches that entry, and a wrong term would break the receiver's AppendEntries consistency check.
         if (collectedIndex < applied.index()) {
             reports.notWritten(new IOException(
                     "the log is still being resynchronized up to the state machine's" + " applied index"));

@@ -7,28 +7,28 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the loop asks of the applier. */
+/** A task in the applier's queue. */
 sealed interface ApplierTask {
     /**
-     * Apply committed entries.
+     * Applies committed entries.
      *
-     * @param entries {@code from..to}, or empty if they must be read from the log
-     * @param committedNanos when they were found to be committed
+     * @param entries the entries {@code from..to}, or empty if they must be read from the log
+     * @param committedNanos the time at which the core passed them on as committed
      */
     record Apply(long from, long to, List<Entry> entries, long committedNanos) implements ApplierTask {}
 
-    /** Answer the reads as soon as {@code index} is applied. */
+    /** Completes a batch of reads as soon as {@code index} is applied. */
     record Release(long index, ReadBatch reads) implements ApplierTask {}
 
-    /** Look at the state machine between two batches; told null, or why it cannot be looked at any more. */
+    /** Reads the state machine between two batches. The reader receives null, or an error if the group has stopped. */
     record Read(Consumer<@Nullable RaftException> reader) implements ApplierTask {}
 
-    /** Replace the state machine's state. */
+    /** Replaces the state machine's state with a snapshot. */
     record Restore(SnapshotMeta snapshot) implements ApplierTask {}
 
-    /** Freeze the state machine's state and have it written as the snapshot of this id. */
+    /** Captures the state machine's current state, to be written as the snapshot with this ID. */
     record TakeSnapshot(long snapshotId) implements ApplierTask {}
 
-    /** Close the state machine. */
+    /** Closes the state machine. */
     record Close(Completion done) implements ApplierTask {}
 }

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the groups of this node have to say to other nodes without haste leaves in one frame per node. Leaders speak at
- * the same moments of the node's clock, so what queues here while the timers of one moment run is a bundle.
+ * Combines the heartbeats and heartbeat responses of all groups into one frame per destination node. All leaders on a
+ * node send heartbeats at the same instants, so their messages arrive here together.
  *
- * <p><b>Threads:</b> any may offer; bundles are made on the worker.
+ * <p><b>Threads:</b> any thread may offer messages; the worker builds the bundles.
  *
- * <p><b>Memory:</b> bounded by one heartbeat and one answer of each group to each member.
+ * <p><b>Memory:</b> at most one heartbeat and one response per group and member.
  */
 final class Bundler {
     private final long self;
@@ -25,21 +25,25 @@ final class Bundler {
     private final Worker worker;
     private final Stage<Item> stage;
 
-    /** Something for a node. */
+    /** A queued group message or node heartbeat. */
     private sealed interface Item {}
 
     private record Message(long groupId, RaftMessage message) implements Item {}
 
     private record SignOfLife(long to, long life, long beat) implements Item {}
 
-    /** What goes to one node. */
+    /** The messages collected for one destination node. */
     private static final class Bundle {
         final List<Part> parts = new ArrayList<>();
         long life;
         long beat;
     }
 
-    /** @param hasSeveral tells if there is more than one group, so that there is something to bundle */
+    /**
+     * Creates the heartbeat bundler of a node.
+     *
+     * @param hasSeveral whether the node has more than one group; a single group's messages are sent directly
+     */
     Bundler(long self, Transport transport, Worker worker, BooleanSupplier hasSeveral) {
         this.hasSeveral = hasSeveral;
         this.self = self;
@@ -48,7 +52,7 @@ final class Bundler {
         this.stage = new Stage<>(worker, this::send);
     }
 
-    /** Sends a message that {@link HeartbeatBundle#takes} tells to be fit. */
+    /** Sends a heartbeat or heartbeat response, in a bundle if possible. It must pass {@link HeartbeatBundle#takes}. */
     void offer(long groupId, RaftMessage message) {
         if (hasSeveral.getAsBoolean()) {
             stage.offer(new Message(groupId, message));
@@ -57,7 +61,7 @@ final class Bundler {
         }
     }
 
-    /** Tells a node that this one is there, in which of its lives, and how often it has said so. */
+    /** Queues a node-level heartbeat, which carries this node's process run ID and a sequence number. */
     void offerSignOfLife(long to, long life, long beat) {
         stage.offer(new SignOfLife(to, life, beat));
     }
@@ -82,7 +86,7 @@ final class Bundler {
     private void send(long to, Bundle bundle) {
         List<Part> parts = bundle.parts;
         if (bundle.life == 0 && parts.size() == 1) {
-            transport.send(parts.get(0).groupId(), parts.get(0).message()); // Alone it needs no wrapping.
+            transport.send(parts.get(0).groupId(), parts.get(0).message()); // A single message needs no bundle.
             return;
         }
         int from = 0;

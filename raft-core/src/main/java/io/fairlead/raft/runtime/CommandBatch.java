@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Committed commands that the state machine gets together, what it answers to each, and who waits for that here.
+ * A batch of committed commands, with their results and the local proposals that wait for those results.
  *
- * <p><b>Threads:</b> the applier's worker. Answers, and so the callers' callbacks, run there too.
+ * <p><b>Threads:</b> the applier's worker, which also runs the callers' callbacks.
  *
- * <p><b>Memory:</b> used again for the next batch; {@link #isFull} says when it is time to apply this one.
+ * <p><b>Memory:</b> the object is reused for every batch. Apply the batch when {@link #isFull} returns true.
  */
 final class CommandBatch<R> {
     private static final Logger log = LoggerFactory.getLogger(CommandBatch.class);
@@ -45,7 +45,7 @@ final class CommandBatch<R> {
         this.listeners = listeners;
     }
 
-    /** Adds a command; {@code proposal} is that of the caller who waits for it here, if there is one. */
+    /** Adds a command to the batch. {@code proposal} is null if no caller on this member waits for the result. */
     void add(Entry entry, @Nullable Proposal<R> proposal) {
         entries.add(entry);
         proposals.add(proposal);
@@ -64,7 +64,7 @@ final class CommandBatch<R> {
         return bytes >= MAX_BYTES || entries.size() >= MAX_COMMANDS;
     }
 
-    /** Has the state machine apply all of them. */
+    /** Applies all commands of the batch to the state machine. */
     void apply(StateMachine<R> stateMachine) {
         results.expect(entries.size());
         if (!entries.isEmpty()) {
@@ -78,7 +78,7 @@ final class CommandBatch<R> {
             stateMachine.applyAll(commands, results);
         } catch (RuntimeException | Error e) {
             Entry failed = entries.get(commands.lastLookedAt);
-            // Beside what was thrown, which is what an application knows, not around it.
+            // Attach the details as a suppressed exception, so that the application still gets its own exception type.
             e.addSuppressed(new GroupStoppedException(
                     "the state machine failed at entry " + failed.index() + " of term " + failed.term()
                             + ", a command of " + failed.payloadLength() + " bytes, and will fail in the same way on"
@@ -90,7 +90,11 @@ final class CommandBatch<R> {
         }
     }
 
-    /** Answers those who wait: everybody can see the effects by now. {@code begun} is when it began to be applied. */
+    /**
+     * Delivers the results to the waiting callers. The effects of the batch must already be visible.
+     *
+     * @param begun the time at which the state machine started to apply the batch
+     */
     void answer(long begun) {
         long appliedNanos = clock.nanoTime();
         for (int i = 0; i < proposals.size(); i++) {
@@ -119,7 +123,7 @@ final class CommandBatch<R> {
         listeners.tell(listener -> listener.onProposalTimed(times));
     }
 
-    /** The group stops: nobody knows what has become of the commands. */
+    /** Fails the batch's proposals with an unknown outcome, because the group stopped while applying them. */
     void fail(Throwable cause) {
         for (Proposal<R> proposal : proposals) {
             if (proposal != null) {
@@ -139,7 +143,7 @@ final class CommandBatch<R> {
         }
     }
 
-    /** Makes room for the next batch. */
+    /** Empties the batch for reuse. */
     void clear() {
         entries.clear();
         proposals.clear();
@@ -148,13 +152,16 @@ final class CommandBatch<R> {
     }
 
     /**
-     * The entries of a batch as the commands that they are. Each is made when it is looked at, so that a state machine
-     * which looks at it in passing costs no garbage.
+     * A view of the batch's entries as commands. Each command is created on access, so the JIT compiler can avoid the
+     * allocation if the state machine does not keep it.
      */
     private static final class Commands extends AbstractList<Command> implements RandomAccess {
         private final List<Entry> entries;
         private final List<? extends @Nullable Object> proposals;
-        /** Where a state machine that fails was: it looks at commands as it comes to them. */
+        /**
+         * The position of the command that was accessed last. If the state machine throws, the error names this
+         * command.
+         */
         private int lastLookedAt;
 
         Commands(List<Entry> entries, List<? extends @Nullable Object> proposals) {
@@ -174,7 +181,10 @@ final class CommandBatch<R> {
         }
     }
 
-    /** The answers of one batch, kept until all of it is applied: nobody is told of an effect that is not yet visible. */
+    /**
+     * Holds the results of a batch until all of it is applied, so that no caller gets a result before its effect is
+     * visible.
+     */
     private static final class Results<R> implements StateMachine.Results<R> {
         private static final Object MISSING = new Object();
         private @Nullable Object[] results = new @Nullable Object[16];
@@ -209,7 +219,7 @@ final class CommandBatch<R> {
         }
 
         @SuppressWarnings({"unchecked", "NullAway"
-        }) // Only complete() puts values in, as null as R allows; not MISSING.
+        }) // complete() stores only values of type R, which may be nullable.
         R get(int position) {
             return (R) results[position];
         }

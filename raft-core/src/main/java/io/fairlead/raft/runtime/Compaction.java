@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up the log's beginning behind what a snapshot or the state machine itself has made durable, less what is kept
- * for followers that are a little behind.
+ * Deletes the oldest log entries once a snapshot or the state machine has made their effects durable. Recent entries
+ * are retained for lagging followers.
  *
- * <p><b>Threads:</b> the loop decides, the background worker does it.
+ * <p><b>Threads:</b> the loop decides what to delete, and the background worker deletes it.
  *
- * <p><b>Failure:</b> a log that cannot be compacted is reported, and tried again when there is more to give up.
+ * <p><b>Failure:</b> a failed compaction is logged, and retried when more entries can be deleted.
  */
 final class Compaction {
     private static final Logger log = LoggerFactory.getLogger(Compaction.class);
@@ -33,8 +33,10 @@ final class Compaction {
     private boolean heldUp;
 
     /**
-     * @param writtenConfiguration the configuration in the file, by its index
-     * @param compacted told the first index that the log has now, on the background worker
+     * Creates the log compactor of a group.
+     *
+     * @param writtenConfiguration the index of the configuration that is stored in the configuration file
+     * @param compacted receives the log's new first index, on the background worker
      */
     Compaction(
             long groupId,
@@ -53,7 +55,10 @@ final class Compaction {
         this.compacted = compacted;
     }
 
-    /** Compacts if it is worth it. {@code durableIndex} is safe elsewhere. */
+    /**
+     * Starts a compaction if enough entries can be deleted. It never goes beyond {@code durableIndex}: the log holds
+     * this member's only durable copy of later commands, so a crash would lose them (§7).
+     */
     void consider(RaftServer server, long appliedIndex, long durableIndex, long now) {
         heldUp = false;
         if (running || durableIndex <= done) {
@@ -75,6 +80,8 @@ final class Compaction {
 
     private void compact(long target, ConfigurationAt configuration) {
         try {
+            // Save the configuration before deleting its entry (§7). Otherwise a restart would restore an older
+            // configuration, and count majorities among the wrong members.
             if (configuration.id().index() > writtenConfigurationIndex
                     && configuration.id().index() <= target) {
                 configurations.write(configuration);
@@ -85,15 +92,18 @@ final class Compaction {
         } catch (IOException e) {
             log.warn("log compaction failed: group={} index={}", groupId, target, e);
         }
-        compacted.accept(entries.firstIndex()); // What a compaction that fails half-way has given up is gone, too.
+        // Report the first index even after a failure, because some entries may already have been deleted.
+        compacted.accept(entries.firstIndex());
     }
 
-    /** Whether a follower still needs what could go otherwise, so that it is worth asking again. */
+    /**
+     * Returns whether compaction is waiting for a follower that still needs the entries, and should be retried later.
+     */
     boolean isHeldUp() {
         return heldUp;
     }
 
-    /** A compaction ended. */
+    /** Records that the running compaction has ended, so that another can start. */
     void onDone() {
         running = false;
     }

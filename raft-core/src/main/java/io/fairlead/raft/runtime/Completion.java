@@ -2,8 +2,8 @@ package io.fairlead.raft.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Told when something is over. <b>Threads:</b> called on the worker that did it. */
+/** A callback for the end of an asynchronous operation. <b>Threads:</b> called on the worker that ran it. */
 interface Completion {
-    /** It is over; {@code error} is null if it went well. */
+    /** Called when the operation has ended. {@code error} is null if it succeeded. */
     void completed(@Nullable Throwable error);
 }

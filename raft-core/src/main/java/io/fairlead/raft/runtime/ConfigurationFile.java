@@ -11,16 +11,17 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Remembers a configuration beside the log. At its {@linkplain #ofBeginning beginning}: the one the group was founded
- * with, later the one in force where the log was compacted; without it a log whose configuration entries are compacted
- * would not know its members. At its {@linkplain #ofEnd end}: the {@linkplain NewestConfiguration newest} one that it holds.
+ * Stores a group's configuration in a file outside the log. There are two such files. The file for the
+ * {@linkplain #ofBeginning start of the log} holds the initial configuration, and later the one at the compaction
+ * point, so that the members are still known after compaction. The file for the {@linkplain #ofEnd end of the log}
+ * holds the {@linkplain NewestConfiguration newest} configuration.
  *
  * <p>The body of the {@link ReplacedFile} is {@code term u64 | index u64 | encoded configuration}, big-endian.
  *
  * <p><b>Threads:</b> one at a time.
  */
 final class ConfigurationFile {
-    private static final int MAGIC = 0x464C4346; // "FLCF"
+    private static final int MAGIC = 0x464C4346; // "FLCF" in ASCII.
 
     private final ReplacedFile file;
     private final Sessions sessions;
@@ -30,12 +31,16 @@ final class ConfigurationFile {
         this.sessions = sessions;
     }
 
-    /** Of a group of which the log, or nobody, says whether it has sessions. */
+    /** Returns the file for the configuration at the start of the log. Writes keep the session mode unchanged. */
     static ConfigurationFile ofBeginning(Disk disk, String directory) {
         return ofBeginning(disk, directory, Sessions.UNKNOWN);
     }
 
-    /** @param sessions what is written down of the group, even if its log does not say it */
+    /**
+     * Returns the file for the configuration at the start of the log.
+     *
+     * @param sessions the session mode to store with every configuration, even if the log does not record it
+     */
     static ConfigurationFile ofBeginning(Disk disk, String directory, Sessions sessions) {
         return new ConfigurationFile(disk, directory, "configuration", sessions);
     }
@@ -45,9 +50,9 @@ final class ConfigurationFile {
     }
 
     /**
-     * What was written last.
+     * Returns the stored configuration, or empty if the file does not exist.
      *
-     * @throws IOException if the disk fails or the file is damaged
+     * @throws IOException if the disk fails or the file is corrupt
      */
     Optional<ConfigurationAt> read() throws IOException {
         return file.read()
@@ -55,7 +60,7 @@ final class ConfigurationFile {
                         new ConfigurationAt(new EntryId(body.getLong(), body.getLong()), Configuration.decode(body)));
     }
 
-    /** Replaces what was written before; durable when this returns. */
+    /** Replaces the stored configuration. The change is durable when this method returns. */
     void write(ConfigurationAt configuration) throws IOException {
         Configuration noted = configuration.configuration();
         byte[] encoded = (sessions == Sessions.UNKNOWN ? noted : noted.with(sessions)).encode();

@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects whether a member's disk has lost votes or entries that the member may have acknowledged, and records the loss
- * until it is repaired.
+ * until it is repaired. Raft assumes that this state survives (D§3.8). A member that ignored the loss could vote twice
+ * in a term, or help to elect a leader that lacks a committed entry.
  */
 final class DataLossDetector {
     private static final Logger log = LoggerFactory.getLogger(DataLossDetector.class);
@@ -22,29 +23,33 @@ final class DataLossDetector {
     private final Configuration configuration;
     private Standing standing = Standing.WHOLE;
 
-    /** @param configuration the newest one that is known */
+    /**
+     * Creates a data loss detector for a member that is starting.
+     *
+     * @param configuration the newest known configuration
+     */
     DataLossDetector(GroupParts<?> parts, Configuration configuration) {
         this.parts = parts;
         this.memberId = parts.host().memberId();
         this.configuration = configuration;
     }
 
-    /** What is known to be lost so far. */
+    /** Returns the member's repair state, based on the data losses found so far. */
     Standing standing() {
         return standing;
     }
 
-    /** The member has never taken part before, unless its disk is not the one it had. */
+    /** Records that the member started with an empty disk. It is either new, or its disk was replaced. */
     void newcomer() throws IOException {
         standing = isAlone() ? Standing.WHOLE : Standing.UNPROVEN;
         parts.standing().write(standing, "began with an empty disk");
     }
 
     /**
-     * Judges the log that was found, and makes it usable.
+     * Checks the recovered log for data loss, and starts the repair of a corrupt log.
      *
-     * @param empty whether nothing is in it, although the member took part before
-     * @throws GroupStoppedException if nobody is there who has what was lost
+     * @param empty whether the log is empty although the member has run before
+     * @throws GroupStoppedException if data was lost and there is no other voter to restore it from
      */
     void lookAtLog(boolean empty) throws IOException {
         Optional<Standing> noted = parts.standing().read();
@@ -65,7 +70,7 @@ final class DataLossDetector {
         }
     }
 
-    /** Something is missing that the log itself does not miss. */
+    /** Records a data loss that the log's own checks cannot detect, such as a missing log or snapshot. */
     void lost(String what) throws IOException {
         if (!standing.hasLost()) {
             found(Standing.IN_DOUBT, what);

@@ -4,7 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Notices that the disk takes long: says how long its oldest write has been waiting, again and again, and when it is over.
+ * Detects slow log writes. It periodically reports how long the oldest write has been pending, and reports 0 when all
+ * writes have completed.
  *
  * <p><b>Threads:</b> the loop.
  */
@@ -17,27 +18,31 @@ final class DiskWatch {
     private long deadlineNanos = NEVER;
     private boolean reported;
 
-    /** A batch on its way to the disk. */
+    /** A log batch that has not been synced yet. */
     private record Write(long batch, long sinceNanos) {}
 
-    /** Told how long the oldest write has been waiting; 0 if none waits any more. */
+    /** Receives reports about slow log writes. */
     interface Report {
-        /** Tells it. */
+        /** Reports how long the oldest write has been pending, or 0 if all writes have completed. */
         void delayed(long nanos, long now);
     }
 
-    /** @param patienceNanos a write that waits for so long is told of, and then as often */
+    /**
+     * Creates a monitor for slow log writes.
+     *
+     * @param patienceNanos a write that is pending for this long is reported, and again at this interval
+     */
     DiskWatch(long patienceNanos, Report report) {
         this.patienceNanos = patienceNanos;
         this.report = report;
     }
 
-    /** When {@link #check} wants to be called next. */
+    /** Returns the time at which {@link #check} must be called next. */
     long deadlineNanos() {
         return deadlineNanos;
     }
 
-    /** A batch was handed to the log writer. */
+    /** Records that a batch was passed to the log writer. */
     void onWriting(long batch, long now) {
         writes.add(new Write(batch, now));
         if (deadlineNanos == NEVER) {
@@ -45,7 +50,7 @@ final class DiskWatch {
         }
     }
 
-    /** The log writer has synced everything up to {@code batch}. */
+    /** Records that the log writer has synced all batches up to {@code batch}. */
     void onWritten(long batch, long now) {
         while (!writes.isEmpty() && writes.getFirst().batch() <= batch) {
             writes.removeFirst();
@@ -59,7 +64,7 @@ final class DiskWatch {
         }
     }
 
-    /** Looks how long the oldest write has been waiting. */
+    /** Reports the delay of the oldest pending write, if it has reached the threshold. */
     void check(long now) {
         if (now < deadlineNanos) {
             return;

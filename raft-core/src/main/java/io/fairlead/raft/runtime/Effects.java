@@ -27,9 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The core's outbox: turns each effect into work for the stage that does it, and what that stage reports into an input.
+ * Carries out the outputs of the Raft core: passes each one to the transport, log writer, applier or snapshot code, and
+ * queues their progress reports as inputs for the core.
  *
- * <p><b>Threads:</b> the loop calls the outbox; the reports come from the stages' workers and only queue.
+ * <p><b>Threads:</b> the loop calls the {@link Outbox} methods. Reports arrive on other workers, and are only queued
+ * there.
  */
 final class Effects<R> implements Outbox, Applier.Reports {
     private static final Logger log = LoggerFactory.getLogger(Effects.class);
@@ -142,7 +144,7 @@ final class Effects<R> implements Outbox, Applier.Reports {
                 config.logCacheBytes());
     }
 
-    /** What can be said of why there is no leader, or why it is slow. */
+    /** Returns the diagnostics that explain a missing or slow leader. */
     Findings findings() {
         return findings;
     }
@@ -183,7 +185,7 @@ final class Effects<R> implements Outbox, Applier.Reports {
         return logWriter;
     }
 
-    /** Begins; the first thing that runs. */
+    /** Registers the peers and publishes the initial state. This is the first task that the group's loop runs. */
     void begin(long now) {
         host.peers().add(groupId, server.configuration());
         published.publish(server.configuration());
@@ -196,7 +198,6 @@ final class Effects<R> implements Outbox, Applier.Reports {
         snapshots.begin(now);
     }
 
-    // ------------------------------------------------------------------------------------------- Outbox
 
     @Override
     public void send(RaftMessage message) {
@@ -253,7 +254,7 @@ final class Effects<R> implements Outbox, Applier.Reports {
         }
     }
 
-    /** What is kept beside the log. */
+    /** Updates the repair markers and the newest-configuration file for the log writer. */
     private final class Notes implements LogWriter.Notes {
         @Override
         public void forgetLosses() throws IOException {
@@ -343,7 +344,10 @@ final class Effects<R> implements Outbox, Applier.Reports {
         events.configurationChanged(configuration, at, isCommitted);
     }
 
-    /** Whoever was opened otherwise than the group would take its commands for others, so it must not see them. */
+    /**
+     * Stops the group if this member and the others disagree on whether sessions are enabled. Sessions add a header to
+     * every command, so this member would misinterpret the commands.
+     */
     private void checkSessions(Configuration configuration) {
         if (!configuration.sessions().agreesWith(parts.sessions())) {
             throw new GroupStoppedException(
@@ -356,7 +360,7 @@ final class Effects<R> implements Outbox, Applier.Reports {
         }
     }
 
-    /** A removed member may still have to hear that it is; after a while nobody needs its address. */
+    /** Drops a removed member's address after a delay, so that the member can still be notified of its removal. */
     private void forgetLater(long memberId) {
         parts.workers().loop().schedule(PEER_LINGER_NANOS, () -> {
             if (!server.configuration().contains(memberId)) {
@@ -370,7 +374,6 @@ final class Effects<R> implements Outbox, Applier.Reports {
         changes.ended(changeId, refusal, why, server.leader());
     }
 
-    // ---------------------------------------------------------------------------------------- snapshots
 
     @Override
     public void snapshotNeeded(long peer, long atLeast) {

@@ -13,10 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happens to a group: a line in the log, and told to whoever listens, in the order that {@link RaftListener}
- * promises.
+ * Logs a group's events and delivers them to its listeners, in the order that {@link RaftListener} specifies.
  *
- * <p><b>Threads:</b> the loop, but for {@link #tell}, which measuring stages call as well.
+ * <p><b>Threads:</b> the loop. The log writer and the applier also call {@link #tell} with their measurements.
  */
 final class Events implements Listeners {
     private static final Logger log = LoggerFactory.getLogger(Events.class);
@@ -33,7 +32,7 @@ final class Events implements Listeners {
         this.memberId = memberId;
     }
 
-    /** One more listens; it hears first how things are. */
+    /** Adds a listener, and first sends it the current role, configuration and leader readiness. */
     void add(RaftListener listener) {
         catchUp(listener, role);
         catchUp(listener, configuration);
@@ -62,7 +61,7 @@ final class Events implements Listeners {
         }
     }
 
-    /** How the member begins. */
+    /** Notifies the listeners of the member's initial role and configuration. */
     void begins(Role newRole, long term, Configuration inForce, long index, boolean committed) {
         role = listener -> listener.onRoleChanged(newRole, term, 0, "the group was opened");
         configuration = listener -> listener.onConfigurationChanged(inForce, index, committed);
@@ -160,7 +159,7 @@ final class Events implements Listeners {
                 why);
     }
 
-    /** The last event. */
+    /** Notifies the listeners that the group has stopped, and removes them so that no event follows. */
     void stopped(@Nullable Throwable cause) {
         log.info("Raft group stopped: group={} member={}", groupId, memberId);
         tell(listener -> listener.onStopped(cause));

@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-/** Stops the group: one of its stages cannot go on. <b>Threads:</b> any; does not block. */
+/** Stops a group after a fatal error. <b>Threads:</b> may be called from any thread, and does not block. */
 interface FailureHandler {
-    /** Something happened after which this member's group must not go on; {@code what} is one clause. */
+    /** Stops the group on this member. {@code description} is a short phrase for the log message. */
     void failed(String what, Throwable cause);
 }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the protocol and the network know of why there is no leader, or why it is slow.
+ * Explains why a group has no leader or a slow one, from the state of the core and the transport.
  *
  * <p><b>Threads:</b> the group's loop.
  */
@@ -22,7 +22,10 @@ final class Findings {
         this.self = self;
     }
 
-    /** One a line, the most important first. Another cluster at a member's address explains all that follows. */
+    /**
+     * Returns one line per problem, the most important first. Connection problems come first, because they often cause
+     * the others.
+     */
     List<String> at(long now) {
         List<String> findings = new ArrayList<>();
         for (Member member : server.configuration().members()) {

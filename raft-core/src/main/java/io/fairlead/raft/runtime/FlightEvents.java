@@ -14,12 +14,12 @@ import jdk.jfr.Timespan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a group, as events of the JDK's flight recorder: they stand beside garbage collections and I/O on the
- * same time line, and cost next to nothing while nobody records.
+ * Records a group's events in JDK Flight Recorder, where they share a timeline with garbage collections and I/O. The
+ * cost is negligible when no recording is running.
  *
- * <p><b>Threads:</b> those of {@link RaftListener}.
+ * <p><b>Threads:</b> the same as for {@link RaftListener}.
  */
-@SuppressWarnings("UnusedVariable") // The recorder reads the events' fields.
+@SuppressWarnings("UnusedVariable") // Flight Recorder reads the fields of the events.
 final class FlightEvents implements RaftListener {
     private final long groupId;
     private final long memberId;
@@ -27,14 +27,21 @@ final class FlightEvents implements RaftListener {
     private @Nullable Election election;
     private long ledTerm;
 
-    /** @param slowSyncNanos a sync that takes longer is worth an event */
+    /**
+     * Creates the Flight Recorder listener of a group.
+     *
+     * @param slowSyncNanos log syncs that take at least this long are recorded
+     */
     FlightEvents(long groupId, long memberId, long slowSyncNanos) {
         this.groupId = groupId;
         this.memberId = memberId;
         this.slowSyncNanos = slowSyncNanos;
     }
 
-    /** Making the first event costs a tenth of a second, and that in the first election: not before anybody records. */
+    /**
+     * Returns whether Flight Recorder is in use. Creating the first event takes about 100 ms and would delay the first
+     * election, so no events are created otherwise.
+     */
     private static boolean isRecorded() {
         return FlightRecorder.isInitialized();
     }

@@ -32,9 +32,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group as its user sees it: checks and counts what comes in, and hands it to the loop.
+ * Implements {@link RaftGroup}: validates requests, enforces the limits on pending ones, and queues them for the loop.
  *
- * <p><b>Threads:</b> any. What it does itself on the caller's thread never waits and never touches the core.
+ * <p><b>Threads:</b> any. Requests neither block the caller's thread nor access the core from it.
  */
 public final class Group<R> implements RaftGroup<R> {
     private static final int READS_PER_PROPOSAL = 8;
@@ -62,8 +62,10 @@ public final class Group<R> implements RaftGroup<R> {
     private volatile boolean closing;
 
     /**
-     * @param onEnding called when the group takes no more part; its stages are still at work
-     * @param onClosed called when nothing of it runs any more
+     * Assembles a group from its recovered state.
+     *
+     * @param onEnding called when the loop has stopped, while the other stages may still be running
+     * @param onClosed called when all stages have stopped
      */
     Group(GroupParts<R> parts, Recovery recovery, Runnable onEnding, Runnable onClosed) {
         this.parts = parts;
@@ -100,32 +102,35 @@ public final class Group<R> implements RaftGroup<R> {
         published.publish(server); // The status shows the recovered log before the loop has run.
     }
 
-    /** The loop is made last, since it drives all the others; nothing queues before {@link #start}. */
+    /**
+     * Forwards the inbox's inputs to the loop, which is constructed after the inbox. No inputs are queued before
+     * {@link #start}.
+     */
     private void step(List<Object> inputs) {
         loop.step(inputs);
     }
 
-    /** The core. Only the loop may use it; a simulation, whose one thread is the loop as well, may look at it. */
+    /** Returns the Raft core. Only the loop's thread may use it, which includes a single-threaded simulation. */
     public RaftServer core() {
         return server;
     }
 
-    /** Takes part from now on. */
+    /** Starts this member's participation in the group. */
     void start() {
         inbox.offer(effects::begin);
     }
 
-    /** A message for this group arrived; false says that it was dropped. */
+    /** Accepts an incoming message for this group. Returns false if the message was dropped. */
     boolean receive(RaftMessage message) {
         return effects.snapshots().receive(message) || (!loop.isHalted() && inbox.receive(message));
     }
 
-    /** See {@link RaftServer#onNode}. */
+    /** Notifies the core that a node is alive, has restarted or is unreachable. See {@link RaftServer#onNode}. */
     void onNode(long member, long life, long heardAt) {
         inbox.offer(now -> server.onNode(member, life, heardAt, now));
     }
 
-    /** The connection to a member is down. */
+    /** Handles the loss of the connection to a member. */
     void onUnreachable(long member) {
         inbox.offer(now -> {
             server.onUnreachable(member, now);
@@ -133,7 +138,9 @@ public final class Group<R> implements RaftGroup<R> {
         });
     }
 
-    /** These proposals never left for the leader. */
+    /**
+     * Handles forwarded proposals that the transport never sent to the leader, and that are therefore safe to retry.
+     */
     void onNotSent(ForwardProposals unsent) {
         inbox.offer(now -> server.onNotSent(unsent));
     }
@@ -148,7 +155,6 @@ public final class Group<R> implements RaftGroup<R> {
         return host.memberId();
     }
 
-    // -------------------------------------------------------------------------------------------- proposals
 
     @Override
     public CompletionStage<R> propose(ByteBuffer command) {
@@ -161,7 +167,7 @@ public final class Group<R> implements RaftGroup<R> {
         return future;
     }
 
-    /** A future that is its own callback. */
+    /** A future that also serves as the proposal's callback, which saves an allocation. */
     private static final class ProposalFuture<R> extends GuardedFuture<R> implements ProposalCallback<R> {
         ProposalFuture(Runnable guard) {
             super(guard);
@@ -229,7 +235,6 @@ public final class Group<R> implements RaftGroup<R> {
                 Effect.NONE);
     }
 
-    // ------------------------------------------------------------------------------------------------- reads
 
     @Override
     public CompletionStage<Long> readBarrier(Consistency consistency) {
@@ -281,7 +286,7 @@ public final class Group<R> implements RaftGroup<R> {
         return answer;
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Whatever the caller's code throws is the caller's answer.
+    @SuppressWarnings("CatchingUnchecked") // Any exception from the caller's code fails the caller's future.
     private static <T> void answer(CompletableFuture<T> answer, Supplier<T> read, @Nullable RaftException refusal) {
         if (refusal != null) {
             answer.completeExceptionally(refusal);
@@ -300,7 +305,8 @@ public final class Group<R> implements RaftGroup<R> {
             effects.reads().addBounded(read, bounded.minIndex(), now);
             return;
         }
-        if (server.isQuiet()) { // Nobody has spoken for long, and still nothing may be missing: ask.
+        // A quiescent group sends no heartbeats, so this member may still be current. Use a linearizable read.
+        if (server.isQuiet()) {
             inbox.read(read);
             return;
         }
@@ -314,7 +320,6 @@ public final class Group<R> implements RaftGroup<R> {
         parts.workers().notifier().execute(() -> read.completeExceptionally(stale));
     }
 
-    // --------------------------------------------------------------------------------------------- questions
 
     @Override
     public CompletionStage<ByteBuffer> askLeader(ByteBuffer question) {
@@ -342,7 +347,6 @@ public final class Group<R> implements RaftGroup<R> {
         effects.questions().answerWith(answerer);
     }
 
-    // ------------------------------------------------------------------------------------------ administration
 
     @Override
     public RaftStatus status() {
@@ -428,15 +432,14 @@ public final class Group<R> implements RaftGroup<R> {
         }
     }
 
-    // ----------------------------------------------------------------------------------------------- the end
 
-    /** Begins to close without waiting; {@link #stopped()} tells the end. */
+    /** Starts to close the group without blocking. {@link #stopped()} completes when the group has stopped. */
     public void beginClose(Duration patience) {
         closing = true;
         inbox.offer(now -> loop.beginStop(patience.toNanos(), now));
     }
 
-    /** Throws if the group could not stop while the current thread waits for that. */
+    /** Throws if waiting on the current thread for the group to stop would deadlock. */
     void checkMayAwaitStop() {
         if (!stopped.isDone()) {
             GroupWorkers workers = parts.workers();
@@ -451,7 +454,7 @@ public final class Group<R> implements RaftGroup<R> {
         try {
             stopped.join();
         } catch (CompletionException e) {
-            // The cause was logged when it happened, and is what stopped() answers.
+            // The failure has already been logged, and is available through stopped().
         }
     }
 
@@ -470,7 +473,7 @@ public final class Group<R> implements RaftGroup<R> {
         return stopped.isDone();
     }
 
-    /** The loop has ended: ends the other stages, one after the other, the log last. */
+    /** Closes the remaining stages one after another when the loop has stopped. The log writer is closed last. */
     private void onHalted(@Nullable Throwable cause) {
         onEnding.run();
         GroupWorkers workers = parts.workers();

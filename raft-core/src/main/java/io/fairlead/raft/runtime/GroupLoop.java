@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that owns the core: it takes everything from the {@link Inbox}, tells the core, and ends the step with one
- * flush. Then it publishes the state and arms one timer.
+ * The event loop of a group, which owns the Raft core. Each step passes all inputs from the {@link Inbox} to the core,
+ * flushes the core's outputs once, publishes the status, and sets one timer.
  *
- * <p><b>Threads:</b> the group's loop worker, but for {@link #isHalted} and {@link #whyHalted}.
+ * <p><b>Threads:</b> the group's loop worker, except for {@link #isHalted} and {@link #whyHalted}.
  *
- * <p><b>Failure:</b> whatever fails in a step, a broken invariant above all, stops the group and nothing else.
+ * <p><b>Failure:</b> any exception in a step, such as a violated invariant, stops this group only.
  */
 final class GroupLoop<R> {
     private static final long NEVER = Long.MAX_VALUE;
@@ -53,7 +53,11 @@ final class GroupLoop<R> {
     private volatile boolean halted;
     private volatile @Nullable Throwable haltedBecause;
 
-    /** @param onHalted called once, as the loop's last act; null says that the group was asked to stop */
+    /**
+     * Creates the event loop of a group.
+     *
+     * @param onHalted called once when the loop has stopped, with the cause, or with null after a regular close
+     */
     GroupLoop(
             GroupParts<R> parts,
             Inbox inbox,
@@ -80,10 +84,9 @@ final class GroupLoop<R> {
                 Math.max(1_000_000, host.config().heartbeatInterval().toNanos() / 2);
     }
 
-    // --------------------------------------------------------------------------------------------------- a step
 
-    /** Looks at all that has come in since the last step. */
-    @SuppressWarnings("CatchingUnchecked") // A stage's root: whatever happens here stops the group, nothing else.
+    /** Processes all inputs that were queued since the previous step. */
+    @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
     void step(List<Object> inputs) {
         assert worker.isCurrent();
         int i = 0;
@@ -116,7 +119,7 @@ final class GroupLoop<R> {
         }
     }
 
-    /** A timer that is long overdue says that this process stood still. */
+    /** Reports to the core how late the timer is. A long delay indicates a process pause. */
     private void noticePause(long now) {
         if (timerAtNanos != NEVER && now > timerAtNanos) {
             server.onPause(now - timerAtNanos, now);
@@ -182,7 +185,10 @@ final class GroupLoop<R> {
         }
     }
 
-    /** A new leader speaks up only when it has applied all that its predecessors committed. */
+    /**
+     * Notifies the listeners that the new leader is ready, once it has applied an entry of its own term. Before that,
+     * its state machine may lack writes that earlier leaders committed (§8).
+     */
     private void announceReadiness() {
         if (!server.isReady() || announcedTerm == server.term()) {
             return;
@@ -198,7 +204,7 @@ final class GroupLoop<R> {
         }
     }
 
-    /** Arms one timer for whatever is due first; one that is armed for earlier is left alone and finds nothing to do. */
+    /** Sets the timer for the earliest deadline. A timer that is already set for an earlier time is kept. */
     private void arm(long now) {
         long at = Math.min(
                 Math.min(server.nextDeadlineNanos(), callers.nextDeadlineNanos(now)),
@@ -217,9 +223,11 @@ final class GroupLoop<R> {
         inbox.stepNow();
     }
 
-    // ----------------------------------------------------------------------------------------------- the end
 
-    /** Stops when leadership is handed over and nobody waits any more, or when {@code patienceNanos} are over. */
+    /**
+     * Starts a graceful shutdown. The loop stops when leadership has been transferred and no requests are pending, or
+     * when the timeout expires.
+     */
     void beginStop(long patienceNanos, long now) {
         if (!stopping) {
             stopping = true;
@@ -262,7 +270,10 @@ final class GroupLoop<R> {
         onHalted.accept(cause);
     }
 
-    /** Answers what came too late. Proposals are answered by who offered them, since they are in the open. */
+    /**
+     * Fails a request that arrived after the loop stopped. Proposals are skipped here, because they are failed through
+     * {@link PendingProposals}.
+     */
     private void refuse(Object input) {
         GroupStoppedException failure = new GroupStoppedException(whyHalted(), Effect.NONE);
         if (input instanceof ReadFuture read) {
@@ -272,19 +283,22 @@ final class GroupLoop<R> {
         }
     }
 
-    /** Tells if the group takes no more part. Once that is so, nobody else answers what is offered. Any thread. */
+    /**
+     * Returns whether the loop has stopped. If so, the caller must itself fail a request that it has just queued. May
+     * be called from any thread.
+     */
     boolean isHalted() {
         return halted;
     }
 
-    /** What those are told who come too late. Any thread. */
+    /** Returns the error message for requests to a stopped group. May be called from any thread. */
     String whyHalted() {
         Throwable cause = haltedBecause;
         return "group " + parts.groupId() + " has stopped on member " + host.memberId()
                 + (cause == null ? "" : ": " + inWords(cause));
     }
 
-    /** What a group stops for, with what the applier has added to the state machine's own words. */
+    /** Describes why a group stopped, including any details that the applier attached to the exception. */
     static String inWords(Throwable cause) {
         return Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed()))
                 .filter(GroupStoppedException.class::isInstance)

@@ -7,11 +7,11 @@ import io.fairlead.raft.spi.SnapshotStore;
 import io.fairlead.raft.spi.StateMachine;
 
 /**
- * What a group is put together from.
+ * The stores, state machine and workers of one group.
  *
- * @param host what it shares with all groups of the process
- * @param sessions whether the group was opened with sessions here
- * @param random seeded for this life of this group on this member
+ * @param host the components that all groups of the process share
+ * @param sessions whether this member opened the group with sessions
+ * @param random a random generator that gets a new seed each time the group is opened
  */
 record GroupParts<R>(
         HostParts host,

@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All groups of one process: they share its transport and a few workers, however many they are.
+ * Hosts all Raft groups of one process. They share one transport and a fixed number of workers.
  *
- * <p><b>Threads:</b> any may call; {@link #open} and {@link #close} wait for the disk.
+ * <p><b>Threads:</b> any. {@link #open} blocks on disk I/O, and {@link #closeWorkers} waits for running tasks.
  */
 public final class Host implements Transport.Receiver {
     private static final Logger log = LoggerFactory.getLogger(Host.class);
@@ -61,7 +61,7 @@ public final class Host implements Transport.Receiver {
     private final LongAdder droppedMessages = new LongAdder();
     private volatile boolean closed;
 
-    /** Workers of one kind, started when they are first needed. */
+    /** A fixed-size pool of workers, each of which starts on first use. */
     private static final class Pool {
         private final Workers workers;
         private final String name;
@@ -95,8 +95,10 @@ public final class Host implements Transport.Receiver {
     }
 
     /**
-     * @param origin what the logs name as the cluster and the disk
-     * @param loops how many loops, log writers and appliers the groups share
+     * Creates a host without any groups.
+     *
+     * @param origin the cluster ID and disk incarnation that are recorded in the logs
+     * @param loops the number of loops, log writers and appliers that the groups share
      */
     public Host(
             long memberId,
@@ -153,9 +155,9 @@ public final class Host implements Transport.Receiver {
     }
 
     /**
-     * Opens a group: recovers what its directory holds and takes part.
+     * Recovers a group from its directory, and starts it.
      *
-     * @param sessions whether {@code stateMachine} expects them
+     * @param sessions whether {@code stateMachine} uses client sessions
      * @throws IOException if the disk fails
      */
     public <R> Group<R> open(
@@ -277,22 +279,22 @@ public final class Host implements Transport.Receiver {
         return openGroups.get() > 1;
     }
 
-    /** Where time comes from. */
+    /** Returns the clock that all groups of this node use. */
     public Clock clock() {
         return parts.clock();
     }
 
-    /** What the sessions of all groups run on; there is none before it is asked for. */
+    /** Returns the worker for the client sessions of all groups, and starts it on first use. */
     public Worker sessionWorker() {
         return sessions.worker(0);
     }
 
-    /** Messages that came for nobody here, or when too many others waited. */
+    /** Returns the number of messages that were dropped because they had no recipient here, or its inbox was full. */
     public long droppedMessages() {
         return droppedMessages.sum();
     }
 
-    /** Throws if a group could not stop while the current thread waits for that. */
+    /** Throws if waiting on the current thread for any of the groups to stop would deadlock. */
     public void checkMayAwaitStop() {
         groups.values().forEach(Group::checkMayAwaitStop);
     }
@@ -311,7 +313,7 @@ public final class Host implements Transport.Receiver {
         return CompletableFuture.allOf(stopped.toArray(new CompletableFuture<?>[0]));
     }
 
-    /** Ends the workers. Nothing of any group runs when this returns. */
+    /** Stops all workers. No task of any group is running when this method returns. */
     public void closeWorkers() {
         for (Pool pool : List.of(sessions, loops, logWriters, appliers, background, snapshots, notifiers)) {
             pool.close();

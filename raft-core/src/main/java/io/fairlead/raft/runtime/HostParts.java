@@ -7,10 +7,10 @@ import io.fairlead.raft.spi.Transport;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * What all groups of a process share, beside their workers.
+ * The components that all groups of a process share, apart from the workers.
  *
- * @param advised whether the log has been told that the timers do not fit
- * @param loopWaits whether the loop of some group waits for the disk
+ * @param advised whether the warning about a too short election timeout has been logged
+ * @param loopWaits whether any group is currently syncing its log on a loop thread
  */
 record HostParts(
         long memberId,

@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the loop is to hear of, in the order in which it came: messages, what callers want, and what the other stages have
- * done. Not everything is worth a wake-up: what can have no consequences yet waits for something that has.
+ * The input queue of a group's loop: messages, callers' requests and reports from other stages, in arrival order. An
+ * input that the loop cannot act on yet is queued without waking the loop.
  *
- * <p><b>Threads:</b> any may offer.
+ * <p><b>Threads:</b> any thread may add inputs.
  *
- * <p><b>Memory:</b> at most {@value #MAX_QUEUED_MESSAGES} messages wait; more are dropped, which the protocol is made
- * for. Proposals and reads are bounded where they come in.
+ * <p><b>Memory:</b> at most {@value #MAX_QUEUED_MESSAGES} messages are queued. Further ones are dropped, which Raft
+ * tolerates. {@link Group} limits proposals and reads.
  */
 final class Inbox implements FailureHandler {
     private static final Logger log = LoggerFactory.getLogger(Inbox.class);
@@ -33,24 +33,27 @@ final class Inbox implements FailureHandler {
     private volatile boolean awaitsPersisted = true;
     private volatile boolean awaitsApplied = true;
     private volatile boolean awaitsReads = true;
-    /** How many more proposals the loop need not be woken for. */
+    /** The number of further proposals that can be queued without waking the loop. */
     private final AtomicInteger roomToGather = new AtomicInteger();
-    /** How many proposals wait for the end of the answers that brought them about; the applier's. */
+    /** The number of proposals from completion callbacks that have not woken the loop yet. Only the applier uses it. */
     private int proposedByAnswered;
 
-    /** The group cannot go on, or has no part to play any more. */
+    /** An input that stops the group, for example after a failure or the removal of this member. */
     record End(Throwable cause) {}
 
-    /** @param step takes all that has queued, on {@code loop} */
+    /**
+     * Creates the input queue of a group.
+     *
+     * @param step handles each batch of queued inputs, on {@code loop}
+     */
     Inbox(long groupId, long memberId, Worker loop, Consumer<List<Object>> step) {
         this.groupId = groupId;
         this.memberId = memberId;
         this.stage = new Stage<>(loop, step);
     }
 
-    // --------------------------------------------------------------------------------------------- from outside
 
-    /** A message arrived; false says that it was dropped, because too many wait. */
+    /** Queues an incoming message. Returns false if the queue is full and the message was dropped. */
     boolean receive(RaftMessage message) {
         if (queuedMessages.incrementAndGet() > MAX_QUEUED_MESSAGES) {
             queuedMessages.decrementAndGet();
@@ -61,10 +64,10 @@ final class Inbox implements FailureHandler {
     }
 
     /**
-     * Somebody proposes. What is proposed by those who are being answered waits until all of them are, or enough: the
-     * first one alone would be a round by itself, and those behind it would come too late for it.
+     * Queues a proposal. Proposals from completion callbacks wake the loop only when all callbacks of the apply batch
+     * have run, or when they fill a batch. Otherwise the first one would get a replication round of its own.
      *
-     * @param answered whether this is called by one of them, so on the applier's worker
+     * @param answered whether the caller is a completion callback, on the applier's worker
      */
     void propose(Proposal<?> proposal, boolean answered) {
         stage.leave(proposal);
@@ -73,6 +76,7 @@ final class Inbox implements FailureHandler {
         }
     }
 
+    /** Counts a proposal from a completion callback, and returns whether it fills a batch. */
     private boolean isEnoughByAnswered() {
         if (++proposedByAnswered < ProposalBatcher.ENOUGH) {
             return false;
@@ -85,7 +89,7 @@ final class Inbox implements FailureHandler {
         return roomToGather.get() > 0 && roomToGather.getAndDecrement() > 0;
     }
 
-    /** Somebody wants to read. */
+    /** Queues a linearizable read, and wakes the loop if the read can make progress now. */
     void read(ReadFuture read) {
         stage.leave(read);
         if (awaitsReads) {
@@ -93,23 +97,24 @@ final class Inbox implements FailureHandler {
         }
     }
 
-    /** Somebody waits for {@code done}; if the group stops first it fails, and the task is not run. */
+    /** Queues a caller's task. If the group stops first, the task does not run and {@code done} fails. */
     void request(CompletableFuture<?> done, LoopTask task) {
         stage.offer(new Request(done, task));
     }
 
-    // ------------------------------------------------------------------------------------------ from the stages
 
-    /** Something happened that the loop has to look at. */
+    /** Queues a task and wakes the loop. */
     void offer(LoopTask report) {
         stage.offer(report);
     }
 
     /**
-     * The log writer has done something. If nothing can follow from that now, as on a follower most of the time, or on a
-     * leader before others have the same on disk, it waits for the next message or timer: on a lone write every wake-up
-     * saved is a good part of its cost. The flag is looked at when the report is in the queue, and the loop looks at the
-     * queue once more when it has set the flag, so one of them sees the other.
+     * Queues the log writer's report of a completed write, and wakes the loop only if it is waiting for one. Usually a
+     * follower is not, nor is a leader that still lacks acknowledgments. Wake-ups are a large part of the cost of a
+     * single write.
+     *
+     * <p>No wake-up is lost: this method reads the flag after queuing, and the loop checks the queue again after
+     * setting the flag.
      */
     void offerPersisted(LoopTask report) {
         stage.leave(report);
@@ -118,7 +123,10 @@ final class Inbox implements FailureHandler {
         }
     }
 
-    /** The applier has done something, and answered whoever waited for it; likewise. */
+    /**
+     * Queues the applier's report of an applied batch. Wakes the loop only if it is waiting for one, or if the batch's
+     * callbacks made new proposals.
+     */
     void offerApplied(LoopTask report) {
         stage.leave(report);
         if (awaitsApplied || proposedByAnswered > 0) {
@@ -127,7 +135,7 @@ final class Inbox implements FailureHandler {
         }
     }
 
-    /** There is no more to do here, for a reason that is no fault. */
+    /** Stops the group for an expected reason, such as the removal of this member, and logs a warning. */
     void endBecause(GroupStoppedException why) {
         if (ending.compareAndSet(false, true)) {
             log.warn("Raft group stops: {}; group={} member={}", why.getMessage(), groupId, memberId);
@@ -143,32 +151,31 @@ final class Inbox implements FailureHandler {
         stage.offer(new End(cause));
     }
 
-    // ------------------------------------------------------------------------------------------------ to the loop
 
-    /** The loop has looked at so many messages. */
+    /** Frees queue capacity for the messages that the loop has processed. */
     void onLookedAt(int messages) {
         queuedMessages.addAndGet(-messages);
     }
 
-    /** What the loop waits for from now on: whether something could follow from what was written, and applied. */
+    /** Sets whether reports of persisted entries and of applied entries wake the loop. */
     void await(boolean persisted, boolean applied) {
         awaitsPersisted = persisted;
         awaitsApplied = applied;
     }
 
     /**
-     * What callers wake the loop for from now on. Whoever would only wait for the end of a round that is under way is left in the
-     * queue, where the step finds him that ends it.
+     * Sets which proposals and reads wake the loop. Requests that would only wait for the round in flight stay in the
+     * queue until the step that completes that round.
      *
-     * @param gatheringProposals how many proposals would only gather
-     * @param reads whether something could follow from a read
+     * @param gatheringProposals the number of proposals that can be queued without a wake-up
+     * @param reads whether a read wakes the loop
      */
     void expect(int gatheringProposals, boolean reads) {
         roomToGather.set(gatheringProposals);
         awaitsReads = reads;
     }
 
-    /** Has the loop make a step now, even if nothing has queued. On the loop, between two steps. */
+    /** Runs one step of the loop now, even if the queue is empty. Call it on the loop's thread, between steps. */
     void stepNow() {
         stage.runNow();
     }

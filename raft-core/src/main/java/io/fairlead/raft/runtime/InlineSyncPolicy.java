@@ -27,16 +27,18 @@ final class InlineSyncPolicy {
     private volatile long smoothedNanos;
 
     /**
-     * @param somebodyWaits whether a group of this process is at it
-     * @param electionTimeoutNanos what the time of a sync is measured by
+     * Creates the inline sync policy of a group.
+     *
+     * @param somebodyWaits whether any group of this process is syncing on its loop
+     * @param electionTimeoutNanos the disk counts as fast if a sync takes at most 1% of this time
      */
     InlineSyncPolicy(AtomicBoolean somebodyWaits, long electionTimeoutNanos) {
         this.somebodyWaits = somebodyWaits;
         this.quickNanos = electionTimeoutNanos / QUICK_PART;
-        this.smoothedNanos = 2 * quickNanos; // Until it has shown that it is quick.
+        this.smoothedNanos = 2 * quickNanos; // Assume a slow disk until syncs have been measured.
     }
 
-    /** Takes the permission to write {@code batch} on the loop, if it is given; {@link #end} gives it back. */
+    /** Tries to acquire the permit to write {@code batch} on the loop. {@link #end} releases the permit. */
     boolean begin(PersistBatch batch) {
         return smoothedNanos <= quickNanos && isSmall(batch) && somebodyWaits.compareAndSet(false, true);
     }
@@ -47,7 +49,7 @@ final class InlineSyncPolicy {
 
     private static boolean isSmall(PersistBatch batch) {
         if (batch.reset() != null || batch.truncateFrom() != 0 || batch.endsRepair()) {
-            return false; // Files may go.
+            return false; // These batches may delete files, which is slow.
         }
         List<Entry> entries = batch.entries();
         long bytes = 0;
@@ -55,17 +57,17 @@ final class InlineSyncPolicy {
             Entry entry = entries.get(i);
             bytes += entry.encodedLength();
             if (bytes > SMALL_BYTES || entry.kind() == EntryKind.CONFIGURATION) {
-                return false; // A configuration is also kept in a file of its own.
+                return false; // A configuration entry also requires writing a separate file.
             }
         }
         return true;
     }
 
     /**
-     * A write was synced.
+     * Adds a completed sync to the moving average of the disk's latency.
      *
-     * @param tookNanos from the beginning of the write
-     * @param rollIsSlow if a new segment would have to be made from scratch, which takes longer than all this saves
+     * @param tookNanos the duration of the write and the sync together
+     * @param rollIsSlow whether the next segment is not preallocated yet; creating it would block the loop too long
      */
     void onSynced(long tookNanos, boolean rollIsSlow) {
         long smoothed = smoothedNanos + (tookNanos - smoothedNanos) / SMOOTHING;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderRequests {
     static final int MAX_ASKING_BYTES = 4 << 20;
     private static final int MAX_ASKED_BYTES = 16 << 20;
-    /** What a question costs beside its own bytes. */
+    /** The memory that is charged for each request in addition to its payload. */
     private static final int OVERHEAD_BYTES = 256;
 
     private static final int MAX_REASON_CHARS = 1_000;
@@ -50,7 +50,7 @@ final class LeaderRequests {
     private final Worker notifier;
     private final Inbox inbox;
     private final AtomicInteger askingBytes = new AtomicInteger();
-    /** Both in the order of their deadlines. */
+    /** The outgoing requests by ID. Insertion order is also deadline order, as for the incoming requests. */
     private final Map<Long, Asked> asked = new LinkedHashMap<>();
 
     private final Map<Long, Answering> answering = new LinkedHashMap<>();
@@ -59,16 +59,16 @@ final class LeaderRequests {
     private int answeringBytes;
     private volatile @Nullable Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer;
 
-    /** A question of this member that the leader has. */
+    /** A request that this member has sent to the leader, and that has no response yet. */
     private record Asked(long leader, CompletableFuture<ByteBuffer> answer, int bytes, long deadlineNanos) {}
 
-    /** A question that the answerer has; when its time is over nobody waits for the answer any more. */
+    /** An incoming request that the handler is processing. A response after the deadline is discarded. */
     private record Answering(LeaderQuestion question, int bytes, long deadlineNanos) {}
 
     /**
-     * The questions of one life.
+     * Creates the tracker for a group's requests to the leader.
      *
-     * @param firstRequestId drawn anew for each life, so that a late answer to a former life is not taken for one to this
+     * @param firstRequestId a random number, so that a late response from before a restart matches no new request
      */
     LeaderRequests(GroupParts<?> parts, Inbox inbox, long firstRequestId) {
         this.groupId = parts.groupId();
@@ -80,7 +80,7 @@ final class LeaderRequests {
         this.lastRequestId = firstRequestId;
     }
 
-    /** Who answers from now on. Any thread. */
+    /** Sets the handler for incoming requests. May be called from any thread. */
     void answerWith(Function<ByteBuffer, CompletionStage<ByteBuffer>> newAnswerer) {
         answerer = newAnswerer;
     }
@@ -89,9 +89,8 @@ final class LeaderRequests {
         return asked.isEmpty() && answering.isEmpty();
     }
 
-    // ------------------------------------------------------------------------------------------ who asks
 
-    /** Counts a question that is about to be asked; false, and nothing counted, if too much is under way. Any thread. */
+    /** Reserves memory for an outgoing request, or returns false at the limit. May be called from any thread. */
     boolean admits(int length) {
         int bytes = length + OVERHEAD_BYTES;
         if (askingBytes.addAndGet(bytes) > MAX_ASKING_BYTES) {
@@ -101,7 +100,7 @@ final class LeaderRequests {
         return true;
     }
 
-    /** Asks {@code leader}, 0 if nobody knows one, what was admitted. */
+    /** Sends a request whose memory is already reserved. The request fails if {@code leader} is 0 (unknown). */
     void ask(ByteBuffer content, CompletableFuture<ByteBuffer> answer, long leader, long now) {
         Asked question = new Asked(leader, answer, content.remaining() + OVERHEAD_BYTES, now + timeoutNanos);
         if (leader == 0) {
@@ -116,7 +115,7 @@ final class LeaderRequests {
     private void onAnswer(LeaderAnswer message) {
         Asked question = asked.get(message.requestId());
         if (question == null || question.leader() != message.from()) {
-            return; // Late, or repeated.
+            return; // Ignore a late or duplicate response.
         }
         asked.remove(message.requestId());
         ByteBuffer content = message.content().asReadOnlyBuffer();
@@ -130,12 +129,12 @@ final class LeaderRequests {
         }
     }
 
-    /** Another member leads, or nobody is known to: what others were asked may have got lost. */
+    /** Fails the requests that were sent to a previous leader, because their responses may never arrive. */
     void onLeader(long leader) {
         failThose(whom -> whom != leader, "the leader changed before it responded");
     }
 
-    /** The connection to a member is down, and with it perhaps what it was asked. */
+    /** Fails the requests that were sent to a member whose connection is down, because they may have been lost. */
     void onUnreachable(long member) {
         failThose(whom -> whom == member, "the leader became unreachable before it responded");
     }
@@ -150,9 +149,8 @@ final class LeaderRequests {
         }
     }
 
-    // --------------------------------------------------------------------------------------- who is asked
 
-    /** Takes what concerns questions; false: the message is of another kind. */
+    /** Handles an {@code askLeader} request or response. Returns false for any other message. */
     boolean receive(RaftMessage message, boolean leads, long now) {
         if (message instanceof LeaderQuestion question) {
             onQuestion(question, leads, now);
@@ -183,7 +181,7 @@ final class LeaderRequests {
         }
     }
 
-    /** On the notifier; the answer may come on any thread. */
+    /** Calls the request handler on the notifier thread. The handler may complete its response on any thread. */
     private void answer(Function<ByteBuffer, CompletionStage<ByteBuffer>> present, ByteBuffer content, long number) {
         boolean ignored = CompletableFuture.completedFuture(content)
                 .thenCompose(present)
@@ -198,7 +196,7 @@ final class LeaderRequests {
     private void onAnswered(long number, @Nullable ByteBuffer answer, @Nullable Throwable failure, long now) {
         Answering answered = answering.remove(number);
         if (answered == null) {
-            return; // Too late.
+            return; // The request has already timed out.
         }
         answeringBytes -= answered.bytes();
         LeaderQuestion question = answered.question();
@@ -223,19 +221,19 @@ final class LeaderRequests {
         send(new LeaderAnswer(memberId, question.from(), question.requestId(), refusal, failed, content), now);
     }
 
-    /** What is meant for this member goes the same way, without the network. */
+    /** Sends a message. A message to this member itself is delivered directly, without the transport. */
     private void send(RaftMessage message, long now) {
         if (message.to() == memberId) {
-            boolean taken = receive(message, true, now); // Nobody but a leader asks itself.
+            // A member sends requests to itself only while it is the leader.
+            boolean taken = receive(message, true, now);
             assert taken;
         } else {
             transport.send(groupId, message);
         }
     }
 
-    // --------------------------------------------------------------------------------------------- the end
 
-    /** Ends those whose time is over. */
+    /** Fails outgoing requests that have timed out, and discards incoming ones that have. */
     void expire(long now) {
         for (Iterator<Asked> each = asked.values().iterator(); each.hasNext(); ) {
             Asked question = each.next();
@@ -255,7 +253,7 @@ final class LeaderRequests {
         }
     }
 
-    /** The group stops. */
+    /** Fails all outgoing requests because the group is stopping. */
     void failAll(RaftException failure) {
         asked.values().forEach(question -> fail(question, failure));
         asked.clear();
@@ -276,7 +274,7 @@ final class LeaderRequests {
         return new OutcomeUnknownException("group " + groupId + ": " + why);
     }
 
-    /** Read-only, and nobody else's. */
+    /** Returns a read-only copy of the buffer's remaining bytes, after checking the size limit. */
     static ByteBuffer copyOf(ByteBuffer bytes) {
         if (bytes.remaining() > RaftGroup.MAX_QUESTION_BYTES) {
             throw new IllegalArgumentException("the askLeader response has " + bytes.remaining() + " bytes; the"

@@ -3,9 +3,9 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.RaftListener;
 import java.util.function.Consumer;
 
-/** Everybody who listens to a group. <b>Threads:</b> any; listeners say on which they are called. */
+/** The listeners of a group. <b>Threads:</b> any; {@link RaftListener} specifies the thread of each event. */
 @FunctionalInterface
 interface Listeners {
-    /** Tells all of them something; one that fails does not keep the others from hearing it. */
+    /** Delivers an event to all listeners, even if one of them throws. */
     void tell(Consumer<RaftListener> event);
 }

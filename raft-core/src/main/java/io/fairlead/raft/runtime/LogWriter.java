@@ -17,18 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stage that owns the log's writing side: it writes all batches that have queued, syncs once, releases the messages
- * that had to wait for that, and tells the loop.
+ * Writes the Raft log. It appends all queued batches, syncs once, sends the messages that were waiting for the sync,
+ * and reports to the loop.
  *
- * <p><b>Order:</b> batches are written in the order of their numbers; messages leave in the order in which the core
- * asked for them.
+ * <p><b>Order:</b> batches are written in the order of their numbers, and messages are sent in the order in which the
+ * core produced them.
  *
- * <p><b>Threads:</b> the log writer's worker; a lone write on a quick disk takes place on the loop ({@link InlineSyncPolicy}).
+ * <p><b>Threads:</b> the log writer's worker. A small write to a fast disk may run on the loop
+ * ({@link InlineSyncPolicy}).
  *
- * <p><b>Failure:</b> the first error of the disk ends it: nothing is written, synced or sent any more, since nobody
- * knows what a disk holds after a failed sync. The group stops.
+ * <p><b>Failure:</b> the first disk error stops the group, and nothing more is written, synced or sent. After a failed
+ * sync the disk's contents are unknown, and a second sync could succeed although data was lost.
  *
- * <p><b>Memory:</b> the core bounds what it has under way.
+ * <p><b>Memory:</b> the core limits the bytes in flight.
  */
 final class LogWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
@@ -52,21 +53,23 @@ final class LogWriter {
     private boolean forgetsLosses;
     private @Nullable Entry newConfiguration;
 
-    /** What is kept beside the log. Durable on return. */
+    /** Updates the metadata files that accompany the log. Each change is durable when its method returns. */
     interface Notes {
-        /** The member had lost something, and is whole. */
+        /** Deletes the repair markers, because the member has recovered all data that it had lost. */
         void forgetLosses() throws IOException;
 
-        /** The log holds another configuration, durably. */
+        /** Records the newest configuration whose log entry has been synced. */
         void holds(ConfigurationAt newest) throws IOException;
     }
 
     /**
-     * @param workers the log writer's, the loop, and where the next segment is got ready
-     * @param loopWaits when the loop may wait for the disk itself
-     * @param segmentBytes how large a segment is
-     * @param isWhole whether the member is under no repair: what it began as is of no interest once it has written
-     * @param persisted told the number of the newest batch that is durable, on the worker that wrote it
+     * Creates the log writer of a group.
+     *
+     * @param workers provides the log writer's worker, the loop, and the worker that preallocates segments
+     * @param loopWaits decides when the loop may write and sync the log itself
+     * @param segmentBytes the size of a log segment
+     * @param persisted receives the number of the newest durable batch, on the worker that wrote it
+     * @param isWhole whether the member needs no repair; if so, leftover markers are deleted after the first sync
      */
     LogWriter(
             long groupId,
@@ -92,14 +95,14 @@ final class LogWriter {
         this.listeners = listeners;
         this.workers = workers;
         this.loopWaits = loopWaits;
-        this.prepareEveryBytes = segmentBytes / 128; // Half of the first segment of a life.
+        this.prepareEveryBytes = segmentBytes / 128; // This is half the size of the first segment after a start.
         this.stage = new Stage<>(workers.logWriter(), this::write);
     }
 
     /**
-     * Writes a batch. On the loop, in the order of the numbers.
+     * Queues a batch for writing. The loop must call this in the order of the batch numbers.
      *
-     * @param mayHoldUp whether the loop may write it itself
+     * @param mayHoldUp whether the loop may block to write the batch itself
      */
     void offer(PersistBatch batch, boolean mayHoldUp) {
         stage.leave(batch);
@@ -110,10 +113,10 @@ final class LogWriter {
         }
     }
 
-    /** Closes the log behind everything offered, then calls {@code done} with the error, if there was one. */
+    /** Closes the log after any write in progress, and then calls {@code done} with the error, or with null. */
     void close(Completion done) {
-        // Batches offered before may still be behind this in the worker's queue, but a group that stops needs none.
-        // What the loop is still to write by itself it writes first.
+        // Go through the loop first, so that a write that is scheduled there finishes before the log closes. Batches
+        // that are still queued may be dropped, which is safe because they were never acknowledged.
         workers.loop()
                 .execute(() -> workers.logWriter().execute(() -> {
                     failed = true;
@@ -127,7 +130,12 @@ final class LogWriter {
                 }));
     }
 
-    @SuppressWarnings("CatchingUnchecked") // A stage's root: whatever happens here stops the group, nothing else.
+    @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
+    /**
+     * Appends the batches, syncs them, and only then sends their messages and reports to the loop (figure 2, D§3.8). If
+     * a vote were sent before the sync, the member could crash, forget it, and elect a second leader in the same term.
+     * If entries were acknowledged before the sync, a crash could lose entries that count as committed.
+     */
     private void write(List<PersistBatch> batches) {
         assert workers.logWriter().isCurrent() || workers.loop().isCurrent();
         if (failed) {
@@ -169,6 +177,10 @@ final class LogWriter {
         }
     }
 
+    /**
+     * Syncs the log, and then updates the metadata files. If the repair markers were deleted first, a crash would let
+     * the member vote without the entries that it had lost, and so elect a leader that lacks them (§5.4.1).
+     */
     private void sync(long begun, int entries, long written) throws IOException {
         long writtenAt = clock.nanoTime();
         log.sync();
@@ -196,7 +208,7 @@ final class LogWriter {
         }
     }
 
-    /** A group that writes will need another segment; one that is idle shall not occupy its space. */
+    /** Preallocates the next log segment once enough has been written, so that idle groups use no space for one. */
     private void prepareNextSegment() {
         if (bytes - preparedAtBytes >= prepareEveryBytes && log.needsNextSegment()) {
             preparedAtBytes = bytes;

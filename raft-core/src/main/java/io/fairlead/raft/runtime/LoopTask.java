@@ -1,7 +1,7 @@
 package io.fairlead.raft.runtime;
 
-/** Something that happened, to be told to the core. <b>Threads:</b> runs on the loop, as part of a step. */
+/** A task that needs access to the Raft core. <b>Threads:</b> runs on the loop, as part of a step. */
 interface LoopTask {
-    /** Tells it. */
+    /** Runs the task. {@code now} is the start time of the current step, in nanoseconds. */
     void run(long now);
 }

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what happens to a group into numbers.
+ * Records a group's events as metrics.
  *
- * <p><b>Threads:</b> those of {@link RaftListener}; gauges are asked for on any.
+ * <p><b>Threads:</b> the same as for {@link RaftListener}. Gauges may be read from any thread.
  */
 final class Measurements implements RaftListener {
     private final PublishedState published;

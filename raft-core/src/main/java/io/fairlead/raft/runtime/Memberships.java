@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Turns what an operator asks for into what the protocol works with. <b>Threads:</b> any. */
+/** Converts a requested {@link Membership} into a Raft {@link Configuration}. <b>Threads:</b> any. */
 final class Memberships {
     private Memberships() {}
 
     /**
-     * The plain configuration that {@code membership} describes; members that stay keep the incarnation they are known
-     * by.
+     * Returns the non-joint configuration for {@code membership}. Existing members keep their incarnation unless the
+     * membership specifies one.
      *
-     * @throws IllegalArgumentException if a member is named twice
+     * @throws IllegalArgumentException if a member is listed twice
      */
     static Configuration toConfiguration(Membership membership, Configuration present) {
         List<Member> members = new ArrayList<>();

@@ -6,13 +6,14 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the newest configuration that the log holds, for the day on which the log is lost: a member that founded its
- * group alone would else take itself for its only one still, although others have joined that can give back what it lost.
- * It is on disk before anybody is told that the entry is, so before a quorum without this member can be in force.
+ * Stores a copy of the log's newest configuration, in case the log is lost. Without it, a member that bootstrapped its
+ * group alone would consider itself the only voter again, although others have joined and can restore its data. The
+ * copy is synced before the entry is acknowledged, and so before a quorum without this member can exist.
  *
- * <p>Newest by the order of the election rule (§5.4.1): a log that is refilled comes by its older configurations again.
+ * <p>Configurations are compared by term and then index (§5.4.1), so that older ones that arrive again during a repair
+ * do not overwrite the copy.
  *
- * <p><b>Threads:</b> one at a time: who opens the group, then the log writer.
+ * <p><b>Threads:</b> one at a time: the thread that opens the group, and then the log writer.
  */
 final class NewestConfiguration {
     private final ConfigurationFile file;
@@ -24,22 +25,22 @@ final class NewestConfiguration {
     }
 
     /**
-     * Reads what a former life has remembered.
+     * Loads the configuration that was stored before the restart, if there is one.
      *
-     * @throws IOException if the disk fails or the file is damaged
+     * @throws IOException if the disk fails or the file is corrupt
      */
     static NewestConfiguration open(Disk disk, String directory) throws IOException {
         ConfigurationFile file = ConfigurationFile.ofEnd(disk, directory);
         return new NewestConfiguration(file, file.read().orElse(null));
     }
 
-    /** The newer one of what is remembered and {@code other}. */
+    /** Returns the stored configuration or {@code other}, whichever is newer. */
     ConfigurationAt orNewer(ConfigurationAt other) {
         ConfigurationAt known = newest;
         return known == null || other.id().isAtLeastAsUpToDateAs(known.id()) ? other : known;
     }
 
-    /** The log has this one on disk. Durable on return. */
+    /** Durably stores a configuration if it is newer than the stored one. Its log entry must already be synced. */
     void holds(ConfigurationAt configuration) throws IOException {
         if (orNewer(configuration) == configuration && !configuration.equals(newest)) {
             file.write(configuration);

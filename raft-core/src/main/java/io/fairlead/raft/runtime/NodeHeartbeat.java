@@ -12,16 +12,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Node-level heartbeats, which let idle groups quiesce (ADR 0012). Once per heartbeat interval, this node sends a
- * heartbeat to every other node, and reports to its groups which nodes are alive and in which incarnation. An
- * incarnation is a process run. It ends early when one of the node's groups stops, so that members that relied on that
- * group's leader check again.
+ * Sends node-level heartbeats, which let idle groups quiesce (ADR 0012). Once per heartbeat interval, this node sends a
+ * heartbeat to every other node. It reports to its groups which nodes are alive, with their process run IDs. That ID
+ * also changes when one of a node's groups stops, so that members that relied on that group's leader check again.
  *
  * <p>A heartbeat is sent only after every loop has run since the previous one, so that the other loops cannot mask a
  * hung one.
  *
- * <p><b>Threads:</b> the worker, the first loop, owns all state; {@link #onSignOfLife}, {@link #introduce} and
- * {@link #renew} may be called by any.
+ * <p><b>Threads:</b> the first loop owns all state. Any thread may call {@link #onSignOfLife}, {@link #introduce} and
+ * {@link #renew}.
  */
 final class NodeHeartbeat {
     private final long self;
@@ -42,14 +41,18 @@ final class NodeHeartbeat {
     private boolean everyLoopHadItsTurn = true;
     private volatile boolean stopped;
 
-    /** What was heard of a node last. */
+    /** The latest heartbeat from a node, and whether the node has timed out since. */
     private record Heard(long life, long beat, long atNanos, boolean isSilent) {
         long lifeNow() {
             return isSilent ? 0 : life;
         }
     }
 
-    /** @param loops those that have been started */
+    /**
+     * Creates the heartbeat sender and failure detector of a node.
+     *
+     * @param loops supplies the loop workers that have been started
+     */
     NodeHeartbeat(
             long self,
             long intervalNanos,
@@ -63,7 +66,8 @@ final class NodeHeartbeat {
             LongSupplier randomness) {
         this.self = self;
         this.intervalNanos = intervalNanos;
-        this.silenceNanos = electionTimeoutNanos - intervalNanos; // Noticed before an election timeout is over.
+        // Checks run once per interval, so this detects a failed node within one election timeout.
+        this.silenceNanos = electionTimeoutNanos - intervalNanos;
         this.worker = worker;
         this.loops = loops;
         this.bundler = bundler;
@@ -86,7 +90,7 @@ final class NodeHeartbeat {
         stopped = true;
     }
 
-    /** A group has begun: tells it what it missed. */
+    /** Sends the current status of all known nodes to a newly opened group. */
     void introduce(Group<?> group) {
         worker.execute(() -> {
             group.onNode(self, life, 0);
@@ -94,7 +98,7 @@ final class NodeHeartbeat {
         });
     }
 
-    /** A group has ended, and the process goes on. */
+    /** Picks a new process run ID after a group has stopped, so that quiescent followers check their leaders again. */
     void renew() {
         worker.execute(() -> {
             life = newLife();
@@ -102,7 +106,7 @@ final class NodeHeartbeat {
         });
     }
 
-    /** Another node says that it is there. What is repeated, or comes behind something later, says nothing. */
+    /** Records a heartbeat from another node. Duplicate and reordered heartbeats are ignored. */
     void onSignOfLife(long member, long itsLife, long itsBeat) {
         worker.execute(() -> {
             long now = clock.nanoTime();
@@ -124,7 +128,7 @@ final class NodeHeartbeat {
         long now = clock.nanoTime();
         if (now - dueNanos > silenceNanos / 2) {
             nodes.replaceAll(
-                    (member, heard) -> // This process stood still: listen again.
+                    (member, heard) -> // This process was paused, so restart each node's timeout.
                     new Heard(heard.life(), heard.beat(), now, heard.isSilent()));
         }
         lookForSilence(now);
@@ -156,7 +160,7 @@ final class NodeHeartbeat {
         }
     }
 
-    /** At the same moments as the leaders of all groups, so that all of it is one frame. */
+    /** Schedules the next node heartbeat for the same instant as the groups' heartbeats, so that they share a frame. */
     private void scheduleNext(long now) {
         dueNanos = now - Math.floorMod(now, intervalNanos) + intervalNanos;
         worker.schedule(dueNanos - now, this::beat);

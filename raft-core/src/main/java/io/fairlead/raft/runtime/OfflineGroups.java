@@ -33,19 +33,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The groups of a data directory while nobody runs them: looked at, and, after a disaster, each told that this member is
- * its only voter.
+ * Inspects the groups in the data directory of a stopped member. For disaster recovery, it also makes this member the
+ * only voter of each group.
  *
- * <p><b>Threads:</b> one, with the directory's lock.
+ * <p><b>Threads:</b> one thread, which must hold the directory's lock.
  */
 public final class OfflineGroups {
     private static final Logger log = LoggerFactory.getLogger(OfflineGroups.class);
     private static final String ROOT = "raft";
-    private static final int SEGMENT_BYTES = 1 << 20; // One entry is written.
+    // A small segment is enough, because recovery writes only one entry.
+    private static final int SEGMENT_BYTES = 1 << 20;
 
     private OfflineGroups() {}
 
-    /** Where a group's files are. */
+    /** Returns the directory of a group's files, relative to the data directory. */
     public static String directoryOf(long groupId) {
         return groupId == 0 ? ROOT : ROOT + "/" + Long.toUnsignedString(groupId);
     }
@@ -69,12 +70,12 @@ public final class OfflineGroups {
     }
 
     /**
-     * What a member has of one group, as whoever looks wants to have it.
+     * Creates the caller's representation of a group's state on disk.
      *
-     * @param <T> what is made of it
+     * @param <T> the type of that representation
      */
     public interface Found<T> {
-        /** See {@code Survivor.GroupState}. */
+        /** Creates the description of one group. {@code Survivor.GroupState} documents the parameters. */
         T of(
                 long groupId,
                 EntryId last,
@@ -86,9 +87,9 @@ public final class OfflineGroups {
     }
 
     /**
-     * Looks at all groups and changes nothing.
+     * Returns the state of every group on the disk, without changing it.
      *
-     * @throws IOException if the disk fails, or a file other than a log is damaged
+     * @throws IOException if the disk fails, or a file other than a log is corrupt
      */
     public static <T> List<T> look(Disk disk, Found<T> made) throws IOException {
         List<T> states = new ArrayList<>();
@@ -119,9 +120,9 @@ public final class OfflineGroups {
     }
 
     /**
-     * What the files of a group come to.
+     * The state of a group, combined from its log, snapshot and configuration file.
      *
-     * @param reset the log has to begin anew behind this entry, the last one of the snapshot; null if it holds it
+     * @param reset the snapshot's last entry if the log must restart after it, or null if the log matches the snapshot
      */
     private record Known(
             EntryId last, @Nullable EntryId reset, HardState hardState, Configuration configuration, boolean isGone) {
@@ -149,12 +150,12 @@ public final class OfflineGroups {
     }
 
     /**
-     * Carries a recovery from a disaster into all groups, as far as that has not been done, and notes that it is done. A
-     * crash on the way leaves it to the next call.
+     * Applies an unfinished disaster recovery to all groups, and then marks it as finished. After a crash, the next
+     * call completes the work.
      *
-     * @param member what the data directory says about itself; it is what decides
-     * @return the same, finished
-     * @throws IOException if the disk fails, or a log was damaged meanwhile
+     * @param member the data directory's member file, which records whether a recovery is unfinished
+     * @return the member file, with the recovery marked as finished
+     * @throws IOException if the disk fails, or a log has become corrupt since the recovery began
      */
     public static MemberFile finish(Disk disk, Stores stores, MemberFile member) throws IOException {
         if (!member.unfinished()) {
@@ -173,7 +174,7 @@ public final class OfflineGroups {
             throws IOException {
         Stores.LogSettings settings = new Stores.LogSettings(
                 SEGMENT_BYTES,
-                1, // The last entry is enough.
+                1, // Only the last entry needs to be cached.
                 member.origin().clusterId(),
                 groupId,
                 member.memberId(),
@@ -191,7 +192,7 @@ public final class OfflineGroups {
                 entries.sync();
             }
         }
-        // Whatever it may have forgotten was promised to members that are none any more.
+        // Leave repair mode: any lost votes or acknowledgments were given to members that are now removed.
         new StandingFile(disk, directory).delete();
     }
 
@@ -201,7 +202,10 @@ public final class OfflineGroups {
         return last.kind() == EntryKind.CONFIGURATION && last.source() == clusterId;
     }
 
-    /** The configuration, in force since it stands in the log, and the term in which this member alone wrote it. */
+    /**
+     * Returns a log write that starts a new term and makes this member the only voter. The configuration takes effect
+     * as soon as it is in the log (§6).
+     */
     private static LogStore.Write forced(Known known, MemberFile member) {
         long term = Math.max(known.hardState.term(), known.last.term()) + 1;
         Configuration before = known.configuration;
@@ -212,7 +216,7 @@ public final class OfflineGroups {
         SortedSet<Long> none = new TreeSet<>();
         Configuration configuration = new Configuration(
                 List.of(alone), ids, none, none, none, false, before.leaderLease(), before.sessions());
-        // The new cluster's number as the source says who wrote this entry, should the next start have to know.
+        // The entry's source is the new cluster ID, so that a recovery that is repeated after a crash recognizes it.
         Entry entry = Entry.proposal(
                         EntryKind.CONFIGURATION, member.clusterId(), 1, ByteBuffer.wrap(configuration.encode()))
                 .stamp(term, known.last.index() + 1);

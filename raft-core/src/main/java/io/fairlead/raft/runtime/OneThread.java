@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs everything of a node on one thread: no stage ever waits for another thread to wake up, but while one works none
- * of the others does. For members that keep their log in memory, and whose state machine never waits: a disk that is
- * slow for longer than an election timeout would cost a leader its leadership.
+ * Runs all workers of a node on one thread, which avoids wake-ups but allows no parallelism. Use it only with an
+ * in-memory log and a state machine that never blocks: a disk that stalled for an election timeout would cost the
+ * leader its leadership.
  *
- * <p>For one node, since the workers end together: when all that were started are closed.
+ * <p>Use one instance per node. The thread ends when all of its workers are closed.
  *
  * <p><b>Threads:</b> any.
  */
@@ -19,7 +19,7 @@ public final class OneThread implements Workers {
     private final AtomicInteger open = new AtomicInteger();
     private @Nullable ThreadWorker thread;
 
-    /** Workers on one thread of this name, which starts with the first of them. */
+    /** Creates workers that share one thread with the given name. The thread starts with the first worker. */
     public OneThread(String threadName) {
         this.threadName = threadName;
     }
@@ -35,7 +35,7 @@ public final class OneThread implements Workers {
         return new Share(started);
     }
 
-    /** A worker that is the thread, until it is closed. */
+    /** A worker that runs its tasks on the shared thread until it is closed. */
     private final class Share implements Worker {
         private final ThreadWorker thread;
         private volatile boolean closed;

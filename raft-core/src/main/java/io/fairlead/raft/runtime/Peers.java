@@ -8,10 +8,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells the transport where the members of all groups of this process are reached, and when the last group has no more
- * use for one.
+ * Registers the addresses of all groups' members with the transport, and removes each one when no group uses it.
  *
- * <p><b>Threads:</b> any; changes of one member are made one at a time.
+ * <p><b>Threads:</b> any. Updates for the same member are serialized.
  */
 final class Peers {
     private final long self;
@@ -25,7 +24,7 @@ final class Peers {
         this.transport = transport;
     }
 
-    /** A group has members: makes all of them known. */
+    /** Registers the other members of a group's configuration with the transport. */
     void add(long groupId, Configuration configuration) {
         for (Member member : configuration.members()) {
             if (member.id() != self) {
@@ -41,12 +40,12 @@ final class Peers {
         }
     }
 
-    /** All members that some group needs, in the order of their numbers. */
+    /** Returns the sorted IDs of all peers that at least one group uses. */
     SortedSet<Long> members() {
         return new TreeSet<>(peers.keySet());
     }
 
-    /** A group no longer needs a member. */
+    /** Records that a group no longer uses a peer, and removes the peer from the transport if no other group does. */
     void remove(long groupId, long memberId) {
         peers.computeIfPresent(memberId, (id, known) -> {
             SortedSet<Long> groups = new TreeSet<>(known.groups());

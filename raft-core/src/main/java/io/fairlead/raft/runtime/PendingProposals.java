@@ -12,15 +12,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposals of this member's life that wait for an answer, by the sequence number in their entries. Whoever removes
- * one has the right and the duty to answer it.
+ * This member's proposals that have no result yet, by sequence number. The thread that removes a proposal must complete
+ * it, and no other thread may.
  *
- * <p>Each number has a place in a table, round and round; since those under way mostly have numbers near each other,
- * the places are mostly free, and the few proposals that meet a taken one go to a map.
+ * <p>Proposals are stored in a ring of slots, indexed by sequence number. Pending numbers are usually close together,
+ * so collisions are rare; they go to an overflow map.
  *
- * <p><b>Threads:</b> any. Callers add, the applier removes what it applies, the loop what is refused or too late.
+ * <p><b>Threads:</b> any. Callers add proposals, the applier removes applied ones, and the loop removes rejected and
+ * expired ones.
  *
- * <p><b>Memory:</b> bounded by {@code maxPendingProposals} and {@code maxPendingBytes}; the table has at most {@value #MAX_PLACES} places.
+ * <p><b>Memory:</b> bounded by {@code maxPendingProposals} and {@code maxPendingBytes}. The ring has at most
+ * {@value #MAX_PLACES} slots.
  */
 final class PendingProposals<R> {
     private static final int MAX_PLACES = 1024;
@@ -44,12 +46,12 @@ final class PendingProposals<R> {
         return (int) (sequence & (places.length() - 1));
     }
 
-    /** A sequence number that was never used in this life. */
+    /** Returns a sequence number that has not been used since the group was opened. */
     long newSequence() {
         return lastSequence.incrementAndGet();
     }
 
-    /** Adds a proposal unless there are too many, or too large ones; false says so. */
+    /** Adds a proposal, or returns false if it would exceed the limit on pending proposals or bytes. */
     boolean add(Proposal<R> proposal) {
         long before = bytes.getAndAdd(proposal.bytes);
         if (count.incrementAndGet() > capacity || (before > 0 && before + proposal.bytes > maxBytes)) {
@@ -76,7 +78,7 @@ final class PendingProposals<R> {
         }
     }
 
-    /** Takes the proposal out, null if somebody else did or it is none of ours. */
+    /** Removes and returns a proposal. Returns null if it is unknown or another thread has removed it. */
     @Nullable Proposal<R> remove(long sequence) {
         Proposal<R> proposal = take(sequence);
         if (proposal != null) {
@@ -94,7 +96,7 @@ final class PendingProposals<R> {
         return displaced.isEmpty() ? null : displaced.remove(sequence);
     }
 
-    /** The proposal, still pending, or null. */
+    /** Returns the pending proposal with this sequence number, or null. */
     @Nullable Proposal<R> get(long sequence) {
         Proposal<R> proposal = places.get(placeOf(sequence));
         if (proposal != null && proposal.sequence == sequence) {
@@ -103,7 +105,7 @@ final class PendingProposals<R> {
         return displaced.isEmpty() ? null : displaced.get(sequence);
     }
 
-    /** Gives a pending proposal a new sequence number; false if it was answered meanwhile. Called by the loop. */
+    /** Gives a pending proposal a new sequence number, or returns false if it has completed. Called by the loop. */
     boolean renumber(Proposal<R> proposal, long sequence) {
         if (take(proposal.sequence) == null) {
             return false;
@@ -113,12 +115,12 @@ final class PendingProposals<R> {
         return true;
     }
 
-    /** One more was refused because too much is under way. */
+    /** Counts a proposal that was rejected because of overload. */
     void refused() {
         refused.increment();
     }
 
-    /** How many were refused because too much was under way. */
+    /** Returns the total number of proposals that were rejected because of overload. */
     long refusedSoFar() {
         return refused.sum();
     }
@@ -127,7 +129,7 @@ final class PendingProposals<R> {
         return count.get() == 0;
     }
 
-    /** What is under way, in words. */
+    /** Describes the number and size of the pending proposals, for error messages. */
     String describe() {
         return count.get() + " proposals of " + bytes.get() + " bytes";
     }
@@ -136,12 +138,12 @@ final class PendingProposals<R> {
         return count.get();
     }
 
-    /** Those whose time is over at {@code now}, in the order of their sequence numbers. */
+    /** Returns the proposals that have timed out at {@code now}, sorted by sequence number. */
     List<Proposal<R>> dueBy(long now) {
         return isEmpty() ? List.of() : inOrder(proposal -> proposal.deadlineNanos - now <= 0);
     }
 
-    /** All of them, in the order of their sequence numbers. */
+    /** Returns all pending proposals, sorted by sequence number. */
     List<Proposal<R>> inOrder() {
         return inOrder(proposal -> true);
     }

@@ -52,31 +52,30 @@ final class PendingRequests<R> {
         this.sweepNanos = Math.max(1_000_000, leaderPatienceNanos / 16);
     }
 
-    /** A proposal arrived; it may have to wait for company. */
+    /** Adds a local proposal to the next batch. */
     void gather(Proposal<?> proposal) {
         gathering.add(proposal, 1);
     }
 
-    /** Proposals of another member arrived, and this one leads. */
+    /** Adds proposals that a follower forwarded to this leader to the next batch. */
     void gather(ForwardProposals forwarded) {
         gathering.add(forwarded, forwarded.proposals().size());
         holdsForwarded = true;
     }
 
-    /** Somebody wants to read. */
     void read(ReadFuture read) {
         reads.add(read);
     }
 
-    /** Role, term or leader changed: what was held may have somewhere to go. */
+    /** Records a change of role, term or leader, so that requests that wait for a leader are retried. */
     void onLeaderChanged() {
         leaderChanged = true;
     }
 
-    /** All inputs of a step are in: gives the core what is wanted of the leader. */
+    /** Submits new and retried proposals and reads to the core, after all inputs of a step have been processed. */
     void ask(long now) {
         if (leaderChanged && server.leader() != 0) {
-            proposals.retry(server, now); // Before what has arrived since: callers are promised their order.
+            proposals.retry(server, now); // Resubmit older proposals before new ones, to preserve the callers' order.
         }
         if (gathering.size() > 0) {
             gathering.release(underWay(), input -> propose(input, now));
@@ -88,7 +87,7 @@ final class PendingRequests<R> {
                 proposals.retry(server, now);
                 reads.retry(server, now);
             }
-            retryAtNanos = NEVER; // Without a leader there is nothing to wake up for.
+            retryAtNanos = NEVER; // Without a leader, the next leader change triggers the retry.
         }
         if (leaderChanged) {
             questions.onLeader(server.leader());
@@ -101,19 +100,23 @@ final class PendingRequests<R> {
         leaderChanged = false;
     }
 
-    /** How many proposals could arrive now, and would only gather. */
+    /** Returns how many more proposals can join the batch before it must be submitted. */
     int roomToGather() {
         return gathering.room(underWay());
     }
 
-    /** Tells if proposals gather, or might without a word: the applier may end what they wait for. */
+    /**
+     * Returns whether proposals may be waiting for a batch to fill, here or in the inbox. If so, the applier must wake
+     * the loop, because its progress can release them.
+     */
     boolean mayGather() {
         return gathering.size() > 0 || roomToGather() > 0;
     }
 
     /**
-     * What a proposal that arrives now could wait for: this member's own, which are applied before it anyway, and a leader's
-     * uncommitted entries. What others have forwarded does not wait for the state machine here.
+     * Returns the number of proposals in flight, which determines the batch size. Local proposals count until they are
+     * applied, and a leader's entries until they are committed. If the batch contains forwarded proposals, only
+     * uncommitted entries count, so that a slow state machine on the leader does not delay followers.
      */
     private long underWay() {
         int own = proposals.underWay() - gathering.size();
@@ -124,7 +127,7 @@ final class PendingRequests<R> {
         return holdsForwarded ? uncommitted : Math.max(uncommitted, own);
     }
 
-    @SuppressWarnings("unchecked") // Only proposals of this group come in.
+    @SuppressWarnings("unchecked") // All proposals of a group have the result type R.
     private void propose(Object input, long now) {
         if (input instanceof Proposal<?> proposal) {
             proposals.propose((Proposal<R>) proposal, server, now);
@@ -133,7 +136,7 @@ final class PendingRequests<R> {
         }
     }
 
-    /** The core has sent what it had to say: what nobody has answered in time is ended. */
+    /** Records the term of the proposals that the core has just sent, and fails requests that have timed out. */
     void afterFlush(long now) {
         proposals.afterFlush(server.term());
         if (now >= sweepAtNanos) {
@@ -146,14 +149,16 @@ final class PendingRequests<R> {
         }
     }
 
-    /** Without a leader the time of those who wait is over earlier, by so much. */
+    /**
+     * Returns by how many nanoseconds request timeouts are shortened, because no leader has been known for too long.
+     */
     private long lostPatience(long now) {
         return leaderlessSince != NEVER && now - leaderlessSince >= leaderPatienceNanos
                 ? requestTimeoutNanos - leaderPatienceNanos
                 : 0;
     }
 
-    /** When there is something to do again, if nothing happens before. Asked at the end of a step. */
+    /** Schedules the next retry and timeout check if needed, and returns the earlier time. Called after each step. */
     long nextDeadlineNanos(long now) {
         if (retryAtNanos == NEVER && server.leader() != 0 && (proposals.hasHeld() || reads.hasHeld())) {
             retryAtNanos = leaderChanged ? now : now + retryNanos;
@@ -164,7 +169,7 @@ final class PendingRequests<R> {
         return Math.min(retryAtNanos, sweepAtNanos);
     }
 
-    /** Tells who listens how many proposals were refused since the last step because too much was under way. */
+    /** Notifies the listeners of how many proposals were rejected because of overload since the last step. */
     void tellRefused(Events events) {
         long refused = proposals.takeRefused();
         if (refused > 0) {
@@ -172,17 +177,17 @@ final class PendingRequests<R> {
         }
     }
 
-    /** Tells if nobody waits. */
+    /** Returns whether no proposal, read or request to the leader is pending. */
     boolean isEmpty() {
         return !awaitEntries() && questions.isEmpty();
     }
 
-    /** Tells if somebody waits until an entry is committed or applied; questions are answered beside the log. */
+    /** Returns whether any proposal or read is pending. Unlike {@code askLeader} requests, these depend on the log. */
     boolean awaitEntries() {
         return !proposals.isEmpty() || !reads.isEmpty();
     }
 
-    /** The group stops. */
+    /** Fails all pending requests because the group is stopping. */
     void failAll(String why, @Nullable Throwable cause) {
         proposals.failAll(why, cause);
         reads.failAll(Proposals.stopped(why, Effect.NONE, cause));

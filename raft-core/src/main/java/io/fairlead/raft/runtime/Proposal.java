@@ -5,12 +5,13 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.Refusal;
 
 /**
- * A command that somebody on this member waits for, from its proposal to its answer.
+ * Tracks a command that was proposed on this member until its caller gets the outcome.
  *
- * <p><b>Threads:</b> the loop owns the fields that change. Who takes it out of {@link PendingProposals} answers it.
+ * <p><b>Threads:</b> the loop owns the mutable fields. The thread that removes the proposal from
+ * {@link PendingProposals} completes it.
  */
 final class Proposal<R> extends Stage.Queued {
-    /** {@link #submittedTerm} of a proposal that nobody has been given yet: it cannot have an effect. */
+    /** The {@link #submittedTerm} of a proposal that has not been sent to a leader, and so cannot take effect yet. */
     static final long NOT_SUBMITTED = Long.MAX_VALUE;
 
     private static final long TIMED_MASK = 63;
@@ -18,27 +19,27 @@ final class Proposal<R> extends Stage.Queued {
     final ProposalCallback<? super R> callback;
     final long proposedNanos;
     final long deadlineNanos;
-    /** How long its entry is, and so is every copy that is made of it. */
+    /** The encoded size of the proposal's entry, which is the same for every retry. */
     final int bytes;
-    /** The key in {@link PendingProposals}; another one for every time the proposal is given out. */
+    /** The proposal's key in {@link PendingProposals}. Each retry gets a new sequence number. */
     volatile long sequence;
-    /** What to propose, until it is given away. */
+    /** The entry to submit. The core owns it after submission, so a retry needs a copy. */
     Entry entry;
-    /** The term in which it was given to the leader of that term. */
+    /** The term of the leader to which the proposal was last submitted. */
     long submittedTerm = NOT_SUBMITTED;
-    /** When it was given away last. */
+    /** The time at which the proposal was last submitted. */
     long submittedNanos;
-    /** When its entry was found to be committed; the applier's. */
+    /** The time at which the proposal's entry was reported as committed. Only the applier uses this field. */
     long committedNanos;
-    /** The same, counted in proposals. */
+    /** The position of this proposal's latest submission among all submissions of this member. */
     long submission;
-    /** Whether it has ever been given to anybody, so that a copy of the entry may be about. */
+    /** Whether the proposal has been submitted before, so that a copy of its entry may exist elsewhere. */
     boolean used;
-    /** Whether a copy is under way of which nobody knows yet what becomes of it. */
+    /** Whether a submitted copy of the proposal may still be applied. */
     boolean inDoubt;
-    /** Whether it waits for a leader. */
+    /** Whether the proposal is queued until a leader can accept it. */
     boolean held;
-    /** Why it was held last. */
+    /** The reason why the proposal was last queued for a retry. */
     Refusal lastRefusal = Refusal.NOT_LEADER;
 
     Proposal(Entry entry, ProposalCallback<? super R> callback, long proposedNanos, long timeoutNanos) {
@@ -50,7 +51,7 @@ final class Proposal<R> extends Stage.Queued {
         this.sequence = entry.sequence();
     }
 
-    /** Whether this is one of those whose times are told. */
+    /** Returns whether this proposal is sampled for latency metrics, which 1 in 64 are. */
     boolean isTimed() {
         return (sequence & TIMED_MASK) == 0;
     }

@@ -15,33 +15,33 @@ import java.util.function.Consumer;
  * <p><b>Memory:</b> fewer than {@value #ENOUGH} proposals remain queued after a step.
  */
 final class ProposalBatcher {
-    /** So many share the costs of a round well enough; to wait for more would only take time. */
+    /** A batch of this size amortizes the cost of a replication round. Waiting for more would only add latency. */
     static final int ENOUGH = 64;
 
     private List<Object> inputs = new ArrayList<>();
     private List<Object> spare = new ArrayList<>();
     private int proposals;
 
-    /** Adds an input that contains so many proposals. */
+    /** Adds an input that contains {@code count} proposals to the batch. */
     void add(Object input, int count) {
         inputs.add(input);
         proposals += count;
     }
 
-    /** How many proposals wait here. */
+    /** Returns the number of proposals in the batch. */
     int size() {
         return proposals;
     }
 
-    /** How many more can come and would all wait, as long as so many others are under way. */
+    /** Returns how many more proposals can be added without releasing the batch, given the number in flight. */
     int room(long underWay) {
         return (int) Math.max(0, Math.min(underWay, ENOUGH) - proposals - 1);
     }
 
     /**
-     * Lets all of them go, in their order, unless it is better to wait on.
+     * Passes the batched proposals to {@code target} in order, if the batch is large enough.
      *
-     * @param underWay how many others have left and are not answered yet; called again when that has changed
+     * @param underWay the number of proposals in flight; call this method again when it changes
      */
     void release(long underWay, Consumer<Object> target) {
         if (proposals == 0 || proposals < Math.min(underWay, ENOUGH)) {

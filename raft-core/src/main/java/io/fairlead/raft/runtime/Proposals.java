@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop's side of proposals: gives them to the core, keeps them while there is no leader, gives them again after a
- * refusal that rules out any effect, and ends them when their time is over. This is what hides a fail-over from callers.
+ * Submits proposals to the core, queues them while there is no leader, retries them when that is safe, and fails them
+ * on timeout. This hides a failover from callers.
  *
- * <p><b>No command twice:</b> a proposal is given again only when the earlier copy can never be applied: it was refused
- * before it got into a log, or an entry of a later term is applied here while the copy was meant for the leader of an
- * earlier one. Every copy has a sequence number of its own, so that a late refusal of one is not taken for another's.
+ * <p><b>At most once:</b> a retry of a proposal that is still in some log could execute the command twice (§8, D§6.3).
+ * A proposal is therefore retried only if it was rejected before it reached a log, or if this member has applied an
+ * entry of a later term. Each attempt has its own sequence number, so a late rejection cannot be mistaken for that of a
+ * newer attempt.
  *
- * <p><b>Threads:</b> the loop. Failures are told on the notifier, since callbacks are the caller's code.
+ * <p><b>Threads:</b> the loop. Failure callbacks run on the notifier, because they are application code.
  */
 final class Proposals<R> {
     private static final Logger log = LoggerFactory.getLogger(Proposals.class);
@@ -49,10 +50,12 @@ final class Proposals<R> {
         this.appliedTerm = appliedTerm;
     }
 
-    /** A new proposal. */
+    /** Submits a new proposal, or queues it until a leader is known. */
     void propose(Proposal<R> proposal, RaftServer server, long now) {
         if (!isPending(proposal)) {
-            return; // Its time was over before its turn came, and it was answered: it must not take effect any more.
+            // The proposal timed out in the queue. Its caller was told that it has no effect, so it must not be
+            // submitted.
+            return;
         }
         if (server.leader() == 0 && server.isRemoved()) {
             refused(source, proposal.sequence, Refusal.REMOVED, 0);
@@ -73,7 +76,7 @@ final class Proposals<R> {
         if (proposal.used) {
             long sequence = pending.newSequence();
             if (!pending.renumber(proposal, sequence)) {
-                return; // Answered meanwhile.
+                return; // The proposal has completed in the meantime.
             }
             Entry entry = proposal.entry;
             proposal.entry = Entry.proposal(entry.kind(), source, sequence, entry.payload());
@@ -86,13 +89,14 @@ final class Proposals<R> {
         if (server.leads()) {
             proposal.submittedTerm = server.term();
         } else {
-            proposal.submittedTerm = Proposal.NOT_SUBMITTED; // Known when the message to the leader is made.
+            // afterFlush sets the term, once the proposal has been forwarded.
+            proposal.submittedTerm = Proposal.NOT_SUBMITTED;
             submitted.add(proposal);
         }
         server.propose(proposal.entry, now);
     }
 
-    /** The step is over: what was given to the core in it has left for the leader of {@code term}. */
+    /** Records that the proposals of this step were forwarded to the leader of {@code term}. */
     void afterFlush(long term) {
         for (int i = 0; i < submitted.size(); i++) {
             submitted.get(i).submittedTerm = term;
@@ -100,7 +104,7 @@ final class Proposals<R> {
         submitted.clear();
     }
 
-    /** The core, or the leader through it, refused a proposal: that copy will never be applied. */
+    /** Retries or fails a proposal that the core or the leader rejected. The rejected attempt will never be applied. */
     void refused(long refusedSource, long sequence, Refusal refusal, long leader) {
         if (refusedSource != source) {
             return;
@@ -128,7 +132,11 @@ final class Proposals<R> {
         }
     }
 
-    /** An entry of {@code term} is applied here: copies meant for leaders of earlier terms never will be. */
+    /**
+     * Queues proposals from earlier terms for a retry, after an entry of {@code term} has been applied. Terms never
+     * decrease along the log (§5.3), so these attempts can no longer be applied. Retrying as soon as the leader changes
+     * would be unsafe: the new leader may still commit the first attempt (§5.4.2).
+     */
     void onApplied(long term) {
         if (term <= appliedTerm) {
             return;
@@ -141,15 +149,16 @@ final class Proposals<R> {
         }
     }
 
-    /** How many proposals have been given away: what exists now cannot contain the effect of a later one. */
+    /** Returns the number of submissions so far. A snapshot that exists now cannot include any later submission. */
     long submissions() {
         return submissions;
     }
 
     /**
-     * The state machine was replaced by a snapshot, which may or may not contain what was under way.
+     * Fails, with an unknown outcome, the proposals that an installed snapshot may include. A snapshot does not list
+     * its commands (§7), so a retry could execute them twice.
      *
-     * @param before how many proposals had been given away when the snapshot was known to exist
+     * @param before the number of submissions at the time when the snapshot was offered
      */
     void onRestored(long term, long before) {
         for (Proposal<R> proposal : pending.inOrder()) {
@@ -164,7 +173,7 @@ final class Proposals<R> {
         onApplied(term);
     }
 
-    /** How many were refused because too much was under way, since this was asked last. */
+    /** Returns the number of proposals that were rejected because of overload since the previous call. */
     long takeRefused() {
         long more = pending.refusedSoFar() - refusedTold;
         refusedTold += more;
@@ -175,7 +184,7 @@ final class Proposals<R> {
         return !held.isEmpty();
     }
 
-    /** How many wait for an answer, but for those that wait for a leader. */
+    /** Returns the number of pending proposals, excluding those that are queued for a retry. */
     int underWay() {
         return pending.size() - held.size();
     }
@@ -184,7 +193,7 @@ final class Proposals<R> {
         return pending.isEmpty();
     }
 
-    /** Gives what was held to the leader of now. */
+    /** Submits the proposals that are queued for a retry to the current leader. */
     void retry(RaftServer server, long now) {
         for (int count = held.size(); count > 0 && server.leader() != 0; count--) {
             Proposal<R> proposal = held.remove();
@@ -195,7 +204,7 @@ final class Proposals<R> {
         }
     }
 
-    /** Ends those whose time is over; {@code inWords} says why the last refusal was one. */
+    /** Fails the proposals that have timed out. The error message describes their last rejection. */
     void expire(long leader, long now, Function<Refusal, String> inWords) {
         for (Proposal<R> proposal : pending.dueBy(now)) {
             if (pending.remove(proposal.sequence) != null) {
@@ -210,7 +219,7 @@ final class Proposals<R> {
         held.removeIf(proposal -> !isPending(proposal));
     }
 
-    /** The group stops. */
+    /** Fails all pending proposals because the group is stopping. */
     void failAll(String why, @Nullable Throwable cause) {
         for (Proposal<R> proposal : pending.inOrder()) {
             if (pending.remove(proposal.sequence) != null) {

@@ -9,11 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The one place where other threads see what the loop and the applier know.
+ * Makes the state of a group's loop and applier visible to other threads.
  *
- * <p><b>Threads:</b> the loop publishes after each step, the applier after each batch, both with release stores; any
- * thread reads with acquire loads. What belongs together is one immutable record, so that a reader never sees halves of
- * two steps.
+ * <p><b>Threads:</b> the loop publishes after each step and the applier after each batch, both with release stores. Any
+ * thread may read, with acquire loads. Related values are one immutable record, so a reader never sees a mix of two
+ * steps.
  */
 final class PublishedState {
     private final AtomicReference<RaftStatus> status;
@@ -31,7 +31,7 @@ final class PublishedState {
                 new RaftStatus(Role.FOLLOWER, 0, 0, 1, 0, 0, appliedIndex, appliedIndex, 0, standing));
     }
 
-    /** Publishes what the loop knows after a step. Called by the loop. */
+    /** Publishes the core's status if it has changed. Called by the loop after each step. */
     void publish(RaftServer server) {
         RaftStatus last = status.getPlain();
         String name = server.role();
@@ -64,7 +64,10 @@ final class PublishedState {
                 server.standing()));
     }
 
-    /** Called by the loop after {@link #publish(RaftServer)}. A leader is in contact with itself. */
+    /**
+     * Publishes the time of the last contact with the leader, which on the leader is {@code now}. Called by the loop
+     * after {@link #publish(RaftServer)}.
+     */
     void publishLeaderContact(RaftServer server, long now) {
         long contact = role == Role.LEADER ? now : server.lastLeaderContactNanos();
         leaderContactNanos.setRelease(Math.max(contact, leaderContactNanos.getPlain()));
@@ -74,12 +77,12 @@ final class PublishedState {
         return status.getAcquire().role() == Role.LEADER ? 0 : Math.max(0, now - leaderContactNanos.getAcquire());
     }
 
-    /** Publishes the configuration in force. Called by the loop. */
+    /** Publishes the active configuration. Called by the loop. */
     void publish(Configuration newConfiguration) {
         configuration.setRelease(newConfiguration);
     }
 
-    /** Publishes that the group has stopped. Called by the loop, as its last word. */
+    /** Publishes that the group has stopped. This is the loop's final status update. */
     void publishStopped() {
         RaftStatus last = status.getPlain();
         status.setRelease(new RaftStatus(
@@ -95,7 +98,7 @@ final class PublishedState {
                 last.standing()));
     }
 
-    /** Publishes what the state machine contains. Called by the applier, before anybody is answered. */
+    /** Publishes the applied index. The applier calls this before it completes any proposal or read. */
     void publishApplied(long index) {
         appliedIndex.setRelease(index);
     }
@@ -109,17 +112,20 @@ final class PublishedState {
         return failedSnapshots.getAcquire();
     }
 
-    /** What the state machine contains at least. Acquire. */
+    /** Returns the published applied index. The effects of all entries up to it are visible to the calling thread. */
     long appliedIndex() {
         return appliedIndex.getAcquire();
     }
 
-    /** The configuration in force. Acquire. */
+    /** Returns the active configuration. May be called from any thread. */
     Configuration configuration() {
         return configuration.getAcquire();
     }
 
-    /** The last step's state; what the applier has done since counts as committed and durable, which it is. Acquire. */
+    /**
+     * Returns the status after the loop's last step, with the current applied index. Applied entries are always
+     * committed and durable, so the other indexes are raised to match.
+     */
     RaftStatus status() {
         long applied = appliedIndex.getAcquire();
         RaftStatus last = status.getAcquire();

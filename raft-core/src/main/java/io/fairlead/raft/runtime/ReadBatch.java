@@ -6,24 +6,25 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads that arrived together and are answered together.
+ * Reads that arrived in the same step and complete together.
  *
- * <p><b>Threads:</b> any thread may answer, and the first answer counts. {@link #readIndex} belongs to the loop.
+ * <p><b>Threads:</b> any thread may complete or fail the batch; the first one wins. Only the loop uses
+ * {@link #readIndex}.
  */
 final class ReadBatch {
     final long deadlineNanos;
 
-    /** Whether no code of a caller runs when they are answered. */
+    /** Whether all reads run their callbacks on an executor, so that completing them runs no application code. */
     final boolean isRelayed;
 
-    /** The index that must be applied first; negative until the leader has confirmed it. */
+    /** The index that must be applied before the reads complete; negative until the leader has confirmed it. */
     long readIndex = -1;
 
     private final List<ReadFuture> reads;
     private final AtomicInteger pendingReads;
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    /** {@code pendingReads} is lowered by the number of reads when they are answered. */
+    /** Creates a batch that subtracts its reads from {@code pendingReads} when it completes or fails. */
     ReadBatch(List<ReadFuture> reads, long deadlineNanos, AtomicInteger pendingReads) {
         this.reads = reads;
         this.isRelayed = areRelayed(reads);
@@ -44,7 +45,7 @@ final class ReadBatch {
         return answered.get();
     }
 
-    /** Releases the reads: {@code appliedIndex} is applied. Called on the apply thread, unless they {@link #isRelayed}. */
+    /** Completes the reads with the applied index. Must run on the applier, unless {@link #isRelayed} is true. */
     void complete(long appliedIndex) {
         if (answered.compareAndSet(false, true)) {
             pendingReads.addAndGet(-reads.size());
@@ -55,7 +56,7 @@ final class ReadBatch {
         }
     }
 
-    /** Refuses the reads; callbacks run on the caller's thread, so never on the loop. */
+    /** Fails the reads. Their callbacks run on the calling thread, so the loop must not call this. */
     void fail(RaftException failure) {
         if (answered.compareAndSet(false, true)) {
             pendingReads.addAndGet(-reads.size());

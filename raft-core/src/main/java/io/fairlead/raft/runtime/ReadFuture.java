@@ -2,9 +2,9 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.spi.GuardedFuture;
 
-/** A linearizable read on its way; its own inbox item, so that a read costs one object. */
+/** The future of a pending read. It is queued in the inbox directly, which saves a request object. */
 final class ReadFuture extends GuardedFuture<Long> {
-    /** Whether its answer is only handed on to an executor, so that the loop may give it. */
+    /** Whether the read's callbacks run on an executor, so that the loop may complete it directly. */
     final boolean isRelayed;
 
     ReadFuture(boolean isRelayed, Runnable guard) {

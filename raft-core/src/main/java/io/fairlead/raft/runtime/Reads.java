@@ -15,13 +15,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The loop's side of linearizable reads: all that arrive in one step share one question to the core; a question that the
- * core refuses or gives up is asked again, under a new number, until the reads' time is over.
+ * Tracks linearizable reads. All reads that arrive in one step share one ReadIndex request (D§6.4). A rejected request
+ * is retried with a new ID until the reads time out.
  *
- * <p><b>Threads:</b> the loop. The applier answers, unless the answer is there and only handed on; the notifier refuses.
+ * <p><b>Threads:</b> the loop. The applier completes reads, except that the loop completes those that use an executor
+ * and need not wait. The notifier reports failures.
  *
- * <p><b>Memory:</b> the number of reads is bounded where they come in; batches are dropped at the next sweep after their
- * answer.
+ * <p><b>Memory:</b> {@link Group} limits the number of reads. Completed batches are dropped at the next timeout check.
  */
 final class Reads {
     private final long groupId;
@@ -38,10 +38,10 @@ final class Reads {
     private long lastReadId;
 
     /**
-     * The reads of one life.
+     * Creates the read tracker of a group.
      *
-     * @param firstReadId drawn anew for each life, so that a late answer to a read of a former life is not taken for the
-     *     answer to one of this
+     * @param firstReadId a random number, so that a late response from before a restart cannot give a stale read index
+     *     to a new read
      */
     Reads(
             long groupId,
@@ -60,12 +60,12 @@ final class Reads {
         this.lastReadId = firstReadId;
     }
 
-    /** A read arrived in this step. */
+    /** Adds a read to the batch of the current step. */
     void add(ReadFuture read) {
         arrived.add(read);
     }
 
-    /** A read that only waits until {@code index} is applied. */
+    /** Adds a bounded-staleness read, which waits until {@code index} is applied and does not contact the leader. */
     void addBounded(ReadFuture read, long index, long now) {
         List<ReadFuture> one = new ArrayList<>(1);
         one.add(read);
@@ -74,7 +74,10 @@ final class Reads {
         release(batch, index);
     }
 
-    /** All inputs of the step are in: asks once for all reads that arrived. */
+    /**
+     * Requests one read index for all reads of this step. Reads never join an earlier request, because its index could
+     * miss a write that completed before they began (D§6.4).
+     */
     void ask(RaftServer server, long now) {
         if (arrived.isEmpty()) {
             return;
@@ -101,7 +104,7 @@ final class Reads {
         server.readIndex(readId, now);
     }
 
-    /** The core found the index. */
+    /** Handles a confirmed read index: its reads complete as soon as that index is applied. */
     void ready(long readId, long index) {
         List<ReadBatch> reads = asked.remove(readId);
         if (reads != null) {
@@ -111,6 +114,10 @@ final class Reads {
         }
     }
 
+    /**
+     * Completes the reads once this member has applied {@code index}. Knowing that the index is committed is not
+     * enough: a lagging state machine would return stale data (D§6.4, step 4).
+     */
     private void release(ReadBatch batch, long index) {
         batch.readIndex = index;
         long applied = appliedIndex.getAsLong();
@@ -121,7 +128,7 @@ final class Reads {
         }
     }
 
-    /** The core cannot answer now. */
+    /** Queues the reads of a rejected ReadIndex request for a retry. */
     void refused(long readId, Refusal refusal) {
         List<ReadBatch> reads = asked.remove(readId);
         if (reads != null) {
@@ -138,7 +145,7 @@ final class Reads {
         return all.isEmpty();
     }
 
-    /** Asks again for what was refused. */
+    /** Requests a new read index for the reads that are queued for a retry, if a leader is known. */
     void retry(RaftServer server, long now) {
         if (server.leader() != 0) {
             held.removeIf(ReadBatch::isAnswered);
@@ -150,7 +157,7 @@ final class Reads {
         }
     }
 
-    /** Ends those whose time is over; {@code inWords} says why the last refusal was one. */
+    /** Fails the reads that have timed out, and drops completed batches. */
     void expire(long leader, long now, Function<Refusal, String> inWords) {
         for (ReadBatch batch : all) {
             if (batch.deadlineNanos - now <= 0 && !batch.isAnswered()) {
@@ -179,7 +186,7 @@ final class Reads {
                 : "the apply thread is slow or blocked";
     }
 
-    /** The group stops. */
+    /** Fails all pending reads because the group is stopping. */
     void failAll(RaftException failure) {
         if (!arrived.isEmpty()) {
             all.add(new ReadBatch(arrived, 0, pendingReads));

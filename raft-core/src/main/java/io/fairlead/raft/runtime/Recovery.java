@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings log, snapshot and state machine of a member that starts to one state.
+ * Reconciles the log, snapshot and state machine of a member at startup, and holds the result.
  *
- * @param restored what the core starts from
- * @param applied the last entry that the state machine contains
- * @param replayedFrom entries behind this one are handed to the applier: {@code applied}, or less if entries were lost
- * @param appliedConfiguration the configuration in force there
- * @param writtenConfigurationIndex the configuration in the {@link ConfigurationFile}
+ * @param restored the initial state of the core
+ * @param applied the last entry that the state machine has applied
+ * @param replayedFrom the applier receives the entries after this one; it is {@code applied} unless data was lost
+ * @param appliedConfiguration the active configuration at {@code replayedFrom}
+ * @param writtenConfigurationIndex the index of the configuration in the {@link ConfigurationFile}
  */
 record Recovery(
         Restored restored,
@@ -43,12 +43,12 @@ record Recovery(
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
     /**
-     * Recovers a member, on the caller's thread.
+     * Recovers a member's state from disk, on the calling thread.
      *
-     * @param initial the configuration of a group that is founded now; ignored if this member has had a part in it
+     * @param initial the configuration for bootstrapping a new group; ignored if this member has already joined
      * @throws IOException if the disk fails
-     * @throws GroupStoppedException if what is on disk does not fit together
-     * @throws InvalidConfigException if this member is none of those who found the group
+     * @throws GroupStoppedException if the group's only voter has lost data
+     * @throws InvalidConfigException if this member is not among the initial members
      */
     static Recovery of(GroupParts<?> parts, Configuration initial) throws IOException {
         long self = parts.host().memberId();
@@ -78,7 +78,8 @@ record Recovery(
                 parts, parts.newestConfiguration().orNewer(newest).configuration());
         if (startsAnew) {
             if (written.isPresent()) {
-                parts.configurations().write(base); // Before a member that is alone is noted to be whole.
+                // Store the new configuration first, because the next step may mark a sole voter as intact.
+                parts.configurations().write(base);
             }
             losses.newcomer();
         } else {
@@ -88,7 +89,8 @@ record Recovery(
             parts.configurations().write(base);
         }
         if (newest.id().index() > 0) {
-            parts.newestConfiguration().holds(newest); // A crash may have come between the log and this.
+            // The member may have crashed after syncing the log but before updating this file.
+            parts.newestConfiguration().holds(newest);
         }
         long applied = restoreStateMachine(parts.stateMachine(), parts, snapshot);
         Recovered log = fit(parts.log(), found, snapshot, applied, losses);
@@ -126,7 +128,11 @@ record Recovery(
                 written.map(at -> at.id().index()).orElse(0L));
     }
 
-    /** Makes the log fit what the snapshot and the state machine contain; answers what is in it then. */
+    /**
+     * Makes the log consistent with the snapshot and the state machine, and returns the log's new state. A log that
+     * lacks the snapshot's last entry is discarded (figure 13, steps 6 and 7). It remains from an interrupted
+     * installation, and its entries may conflict with the committed ones in the snapshot.
+     */
     private static Recovered fit(
             LogStore entries, Recovered found, @Nullable SnapshotMeta snapshot, long applied, DataLossDetector losses)
             throws IOException {
@@ -134,7 +140,8 @@ record Recovery(
         if (snapshot != null && !holds(log, snapshot.lastIncluded())) {
             log = startAnew(entries, snapshot.lastIncluded(), atLeast(log.hardState(), snapshot.lastIncluded()));
         }
-        if (log.hardState().term() < log.last().term()) { // A log whose beginning is damaged may have lost it.
+        // Corruption at the start of the log may have destroyed the stored term.
+        if (log.hardState().term() < log.last().term()) {
             log = raiseTerm(entries, log);
         }
         if (applied > log.last().index()) {
@@ -143,7 +150,8 @@ record Recovery(
         if (applied < log.beforeFirst().index()) {
             losses.lost("its state machine applied entry " + applied + ", but its log only starts after "
                     + log.beforeFirst());
-            // What is left of the log leads nowhere without the state before it. An empty one is refilled with both.
+            // The remaining entries cannot be applied without the state before them. Clear the log, so that the leader
+            // sends both again.
             HardState hardState = log.hardState();
             log = startAnew(entries, EntryId.ZERO, new HardState(hardState.term(), hardState.votedFor(), 0));
         }
@@ -174,10 +182,11 @@ record Recovery(
         entries.sync();
     }
 
-    /** Those in force at the log's beginning and behind it; {@code base} is the newest one that is not in the log. */
+    /** Returns {@code base}, the newest configuration stored outside the log, followed by the later ones in the log. */
     private static List<ConfigurationAt> configurations(ConfigurationAt base, Recovered log) {
         List<ConfigurationAt> configurations = new ArrayList<>();
-        // If the log's beginning is lost, what is refilled may begin anywhere: base has no place in it then.
+        // If the log was lost, base can be beyond its end. Put base at index 0 then, because the repair may resend
+        // entries from any index.
         configurations.add(
                 base.id().index() > log.last().index()
                         ? new ConfigurationAt(EntryId.ZERO, base.configuration())
@@ -201,7 +210,7 @@ record Recovery(
         return inForce;
     }
 
-    /** The log was written with sessions or without, and can only be read so. */
+    /** Rejects opening a group with sessions if it was created without them, and vice versa. */
     private static void checkSessions(GroupParts<?> parts, ConfigurationAt known) {
         Sessions sessions = known.configuration().sessions();
         if (!sessions.agreesWith(parts.sessions())) {
@@ -212,22 +221,25 @@ record Recovery(
     }
 
     /**
-     * Tells if a member that has nothing in its log never had: it has promised nobody anything, so it may be started with
-     * other members than last time, because one of them never came.
+     * Returns whether a member with an empty log has never completed a bootstrap. Such a member has acknowledged
+     * nothing, so it may restart with different initial members, for example to replace one that never started.
      */
     private static boolean hasFoundedNothing(GroupParts<?> parts, @Nullable SnapshotMeta snapshot) throws IOException {
         return snapshot == null
                 && parts.standing().read().filter(Standing.UNPROVEN::equals).isPresent();
     }
 
-    /** Whatever the member ever had, its term was never above its present one. */
+    /**
+     * Returns an upper bound on the last entry that corruption may have destroyed, or null if there is no corruption or
+     * no known bound. No lost entry can have a term above the member's current term.
+     */
     private static @Nullable EntryId lostUpTo(@Nullable Damage damage, HardState hardState) {
         return damage == null || damage.openEnded() || damage.hardStateInDoubt()
                 ? null
                 : new EntryId(hardState.term(), damage.lastIndex());
     }
 
-    /** The newest configuration that is known, committed or not. */
+    /** Returns the newest known configuration, whether or not it is committed. */
     static ConfigurationAt newest(ConfigurationAt base, @Nullable SnapshotMeta snapshot, Recovered found) {
         List<ConfigurationEntry> entries = found.configurations();
         if (!entries.isEmpty()) {
@@ -245,7 +257,10 @@ record Recovery(
                 : base;
     }
 
-    /** A state machine that is behind the snapshot starts from it, be it empty or half-way through an installation. */
+    /**
+     * Restores the snapshot if the state machine is behind it, for example after an interrupted installation. Returns
+     * the applied index.
+     */
     private static long restoreStateMachine(
             StateMachine<?> stateMachine, GroupParts<?> parts, @Nullable SnapshotMeta snapshot) throws IOException {
         long applied = stateMachine.durableIndex();
@@ -265,7 +280,7 @@ record Recovery(
         return snapshot.lastIncluded().index();
     }
 
-    /** Tells if the log has, or once had and compacted, this entry. */
+    /** Returns whether the log contains this entry, or has been compacted beyond its index. */
     static boolean holds(Recovered found, EntryId id) {
         return id.index() < found.beforeFirst().index()
                 || (id.index() <= found.last().index() && termAt(id.index(), found) == id.term());
@@ -281,7 +296,7 @@ record Recovery(
         return term;
     }
 
-    /** An entry of a later term than the hard state's: the term is as late, the vote in it not known. */
+    /** Returns the hard state with its term raised to at least the entry's term. A raised term has no vote. */
     private static HardState atLeast(HardState hardState, EntryId entry) {
         return hardState.term() >= entry.term() ? hardState : new HardState(entry.term(), 0, hardState.commitIndex());
     }

@@ -3,11 +3,11 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.message.Refusal;
 
-/** Says refusals in words. <b>Threads:</b> any. */
+/** Describes rejection reasons for error messages. <b>Threads:</b> any. */
 final class Refusals {
     private Refusals() {}
 
-    /** Why what waited until its time was over was refused last; without a leader, what keeps the group from having one. */
+    /** Describes the last rejection of a request that timed out. If there is no leader, the text explains why. */
     static String inWords(Refusal refusal, RaftServer server, Findings findings, long now) {
         if (refusal != Refusal.NOT_LEADER) {
             return inWords(refusal);
@@ -17,7 +17,7 @@ final class Refusals {
                 : "the leader, member " + server.leader() + ", has not confirmed it";
     }
 
-    /** One clause for a message to a person. */
+    /** Returns a short phrase that describes the rejection reason. */
     static String inWords(Refusal refusal) {
         return switch (refusal) {
             case NONE -> "not rejected";

@@ -2,5 +2,5 @@ package io.fairlead.raft.runtime;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A task of the loop that somebody waits for. If the group stops first, {@code done} is failed and the task not run. */
+/** A loop task with a caller's future. If the group stops first, the task does not run and {@code done} fails. */
 record Request(CompletableFuture<?> done, LoopTask task) {}

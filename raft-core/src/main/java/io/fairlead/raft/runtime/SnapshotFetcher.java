@@ -17,15 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot from a peer, at this member's own pace: a few chunks are asked for at a time, the next ones when
- * those are written. What has arrived stays on disk, so an attempt goes on where the one before ended, restarts
- * included. Only silence ends an attempt, never its length: where chunks take so long that they seem lost, smaller ones
- * are asked for.
+ * Downloads a snapshot from a peer. It requests a few chunks at a time, and more when those are written. Received data
+ * stays on disk, so a transfer resumes where it ended, even after a restart. There is no limit on the total duration,
+ * only on the time without a response. After a timeout, smaller chunks are requested.
  *
- * <p><b>Threads:</b> the background worker owns all state; the entry points hand over to it.
+ * <p><b>Threads:</b> the background worker owns all state; calls from other threads are queued for it.
  *
- * <p><b>Memory:</b> {@value #OUTSTANDING_CHUNKS} chunks, and at most {@value #MAX_QUEUED} that have arrived and wait for
- * the worker.
+ * <p><b>Memory:</b> {@value #OUTSTANDING_CHUNKS} chunks in flight, and at most {@value #MAX_QUEUED} received chunks in
+ * the worker's queue.
  */
 final class SnapshotFetcher {
     private static final Logger log = LoggerFactory.getLogger(SnapshotFetcher.class);
@@ -50,12 +49,12 @@ final class SnapshotFetcher {
     private @Nullable Fetch current;
     private boolean closed;
 
-    /** What the fetcher tells the loop. <b>Threads:</b> called on the background worker. */
+    /** Receives the outcome of a snapshot download. <b>Threads:</b> called on the background worker. */
     interface Reports {
-        /** The snapshot is here, verified and durable. */
+        /** Reports that the snapshot is completely downloaded, verified and durable. */
         void received(SnapshotMeta snapshot);
 
-        /** The attempt was given up. */
+        /** Reports that the snapshot download was aborted. */
         void failed(SnapshotMeta snapshot);
     }
 
@@ -80,10 +79,10 @@ final class SnapshotFetcher {
     }
 
     /**
-     * Fetches {@code snapshot} from {@code from}; another fetch is given up.
+     * Starts to download {@code snapshot} from member {@code from}, and cancels any other download.
      *
-     * @param term the sender's
-     * @param first is run before anything is stored
+     * @param term the sender's term
+     * @param first runs before any data is stored
      */
     void start(long from, SnapshotMeta snapshot, long term, Runnable first) {
         background.execute(() -> {
@@ -92,7 +91,7 @@ final class SnapshotFetcher {
         });
     }
 
-    /** A piece arrived. Any thread. */
+    /** Queues a received snapshot chunk, or drops it if the queue is full. May be called from any thread. */
     void onChunk(SnapshotChunk chunk) {
         if (queued.incrementAndGet() > MAX_QUEUED) {
             queued.decrementAndGet();
@@ -104,7 +103,7 @@ final class SnapshotFetcher {
         });
     }
 
-    /** The snapshot is installed, or no longer wanted: no more signs of life. */
+    /** Ends the download of a snapshot that is installed or no longer needed, and stops its progress reports. */
     void finish(long snapshotId) {
         background.execute(() -> {
             Fetch fetch = current;
@@ -114,7 +113,7 @@ final class SnapshotFetcher {
         });
     }
 
-    /** Gives up what is under way, for good. On the background worker. */
+    /** Cancels the current download and prevents new ones. Must run on the background worker. */
     void close() {
         closed = true;
         if (current != null) {
@@ -122,7 +121,7 @@ final class SnapshotFetcher {
         }
     }
 
-    /** One attempt. */
+    /** The state of one attempt to download a snapshot. */
     private static final class Fetch {
         final long from;
         final SnapshotMeta snapshot;
@@ -131,12 +130,14 @@ final class SnapshotFetcher {
         SnapshotStore.@Nullable Incoming incoming;
         long received;
         long requested;
-        /** Counts how often was asked anew from where it stands: what was booked before that is not sent any more. */
+        /** The number of retries so far. Throttled chunk requests from before the latest retry are not sent. */
         int round;
 
         int silences;
         int chunkBytes = MIN_CHUNK_BYTES;
-        /** So many chunks in a row have to come in time before larger ones are tried; more after every failure. */
+        /**
+         * The chunk size doubles after this many consecutive chunks arrive in time. Each timeout doubles this number.
+         */
         int growsAfterChunks = 2;
 
         int punctualChunks;
@@ -149,7 +150,9 @@ final class SnapshotFetcher {
             this.term = term;
         }
 
-        /** Pieces of several sizes may be under way after a silence: what counts is what they weigh. */
+        /**
+         * Returns whether an out-of-order chunk fits into the buffer. The limit is in bytes, because chunk sizes vary.
+         */
         boolean hasRoomFor(SnapshotChunk chunk) {
             long bytes = chunk.data().remaining();
             for (SnapshotChunk each : early.values()) {
@@ -249,6 +252,8 @@ final class SnapshotFetcher {
         long size = fetch.snapshot.sizeBytes();
         if (fetch.received == size) {
             fetch.incoming = null;
+            // Verify and sync the snapshot before reporting it. Installation discards the log (§7, figure 13), so a
+            // crash would otherwise leave the member with neither its entries nor a usable snapshot.
             try (incoming) {
                 incoming.publish();
             }
@@ -261,7 +266,7 @@ final class SnapshotFetcher {
             request(fetch, new FetchSnapshotChunk(memberId, fetch.from, fetch.snapshot.id(), fetch.requested, bytes));
             fetch.requested += bytes;
         }
-        // The longer it is silent the more patiently it is asked: what was asked for may be on its way, and slow.
+        // Double the timeout with each retry, because the requested chunks may only be slow, not lost.
         fetch.silence = background.schedule(
                 throttle.backlogNanos() + (silenceNanos << fetch.silences), () -> onSilence(fetch, incoming));
     }
@@ -289,7 +294,7 @@ final class SnapshotFetcher {
         askAgain(fetch, incoming);
     }
 
-    /** Asks anew for everything that is not here yet, unless it has been in vain too often. */
+    /** Requests the missing chunks again, or aborts the download after too many consecutive retries. */
     private void askAgain(Fetch fetch, SnapshotStore.Incoming incoming) {
         fetch.silences++;
         if (fetch.silences > MAX_SILENCES) {

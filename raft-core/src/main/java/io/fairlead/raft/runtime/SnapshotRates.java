@@ -3,7 +3,7 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.spi.Clock;
 
 /**
- * How fast snapshots come in and go out, all groups of a process together.
+ * The bandwidth limits for incoming and outgoing snapshots, shared by all groups of a process.
  *
  * <p><b>Threads:</b> the background worker.
  */

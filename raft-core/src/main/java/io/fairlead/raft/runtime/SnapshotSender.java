@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers peers that fetch a snapshot. Any member that has it can.
+ * Serves snapshot chunks to peers. Any member that has the snapshot can serve it.
  *
- * <p><b>Threads:</b> requests come from any, files are read on the background worker.
+ * <p><b>Threads:</b> requests may arrive on any thread. Files are read on the background worker.
  *
- * <p><b>Memory:</b> one chunk of {@value #MAX_CHUNK_BYTES} bytes; at most {@value #MAX_QUEUED} requests wait for their
- * turn, more are lost, and asked again.
+ * <p><b>Memory:</b> one chunk of {@value #MAX_CHUNK_BYTES} bytes, and at most {@value #MAX_QUEUED} queued requests.
+ * Further requests are dropped, and the peer repeats them.
  */
 final class SnapshotSender {
-    /** The most that one chunk carries. */
+    /** The maximum size of a snapshot chunk. */
     static final int MAX_CHUNK_BYTES = 256 << 10;
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
@@ -42,7 +42,7 @@ final class SnapshotSender {
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong lastServedNanos = new AtomicLong(NEVER);
 
-    /** What somebody waits for. */
+    /** Identifies a queued chunk request, to detect duplicates. */
     private record Piece(long peer, long snapshotId, long offset) {}
 
     SnapshotSender(
@@ -60,7 +60,7 @@ final class SnapshotSender {
         this.clock = clock;
     }
 
-    /** A peer wants a piece. Any thread. */
+    /** Queues a peer's request for a chunk, or drops it if the queue is full. May be called from any thread. */
     void onFetch(FetchSnapshotChunk request) {
         if (queued.incrementAndGet() > MAX_QUEUED) {
             queued.decrementAndGet();
@@ -69,7 +69,7 @@ final class SnapshotSender {
         background.execute(() -> admit(request));
     }
 
-    /** Whoever is impatient, and asks again for what waits for its turn, does not get it twice. */
+    /** Schedules a chunk to be sent within the bandwidth limit. A duplicate of a waiting request is dropped. */
     private void admit(FetchSnapshotChunk request) {
         assert background.isCurrent();
         Piece piece = new Piece(request.from(), request.snapshotId(), request.offset());
@@ -95,7 +95,7 @@ final class SnapshotSender {
         return Math.max(0, Math.min(request.maxBytes(), MAX_CHUNK_BYTES));
     }
 
-    /** Tells if a peer has fetched something in the last {@code nanos}. Any thread. */
+    /** Returns whether a chunk was served in the last {@code nanos} nanoseconds. May be called from any thread. */
     boolean hasServedWithin(long nanos) {
         long last = lastServedNanos.getAcquire();
         return last != NEVER && clock.nanoTime() - last < nanos;

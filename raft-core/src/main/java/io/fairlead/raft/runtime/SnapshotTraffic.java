@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots on their way: taken here, offered to peers, fetched from one, installed; and the log that is cut behind them.
+ * Coordinates taking, sending, fetching and installing a group's snapshots, and the log compaction that follows.
  *
- * <p><b>Threads:</b> the loop; the reports come from the workers of snapshots and only queue.
+ * <p><b>Threads:</b> the loop. Reports arrive on other workers, and are only queued there.
  */
 final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Reports {
     private static final long RETRY_NANOS = 1_000_000_000L;
@@ -44,7 +44,11 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     private long submissionsBeforeSnapshot;
     private boolean compactionScheduled;
 
-    /** @param core asked for when something has happened, not before */
+    /**
+     * Creates the snapshot coordinator of a group.
+     *
+     * @param core supplies the Raft core, which does not exist yet when this constructor runs
+     */
     SnapshotTraffic(
             GroupParts<?> parts,
             Recovery recovery,
@@ -100,7 +104,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
         this.durableIndex = parts.stateMachine().durableIndex();
     }
 
-    /** The newest snapshot can be offered. */
+    /** Reports the latest stored snapshot to the core at startup, so that the core can offer it to followers. */
     void begin(long now) {
         SnapshotMeta latest = snapshots.latest();
         if (latest != null) {
@@ -108,7 +112,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
         }
     }
 
-    /** Takes what concerns the bytes of snapshots; false: the message is of another kind. Any thread. */
+    /** Handles a snapshot chunk or chunk request, on any thread. Returns false for other messages. */
     boolean receive(RaftMessage message) {
         if (message instanceof FetchSnapshotChunk fetch) {
             sender.onFetch(fetch);
@@ -121,29 +125,29 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
         return false;
     }
 
-    /** Takes a snapshot now and answers with what it stands for. */
+    /** Requests a snapshot of the current state, and completes {@code done} with its last included index. */
     void request(CompletableFuture<Long> done) {
         snapshots.request(done, published.appliedIndex());
     }
 
-    /** The applier has got to {@code index}. */
+    /** Starts a snapshot or a log compaction if one is due, now that {@code index} is applied. */
     void onApplied(long index, long durable, long now) {
         durableIndex = durable;
         snapshots.onApplied(index, durable);
         compact(now);
     }
 
-    /** The group stops: nobody is answered any more. */
+    /** Fails all pending snapshot requests because the group is stopping. */
     void failWaiting(RaftException failure) {
         snapshots.failWaiting(failure);
     }
 
-    /** Ends what is being fetched. On the background worker. */
+    /** Cancels any snapshot download. Must run on the background worker. */
     void close() {
         fetcher.close();
     }
 
-    /** A peer lacks entries that are no longer in the log: offers a snapshot of {@code atLeast} or later. */
+    /** Provides a snapshot at {@code minIndex} or later, for a follower that needs entries that have been compacted. */
     void needed(long atLeast) {
         SnapshotMeta latest = snapshots.latest();
         if (latest != null && latest.lastIncluded().index() >= atLeast) {
@@ -153,7 +157,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
         }
     }
 
-    /** The applier has frozen the state. Its thread. */
+    /** Starts to write the state that the applier has captured. Called on the applier's thread. */
     void frozen(SnapshotMeta draft, StateMachine.Snapshot state) {
         snapshots.write(draft, state);
     }
@@ -202,7 +206,7 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
         inbox.failed("the state machine could not write a snapshot", cause);
     }
 
-    /** Fetches what a peer offers. */
+    /** Starts to download a snapshot that a peer has offered. */
     void fetch(long from, SnapshotMeta snapshot) {
         fetching = snapshot;
         fetchingFrom = from;
@@ -211,13 +215,13 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
         fetcher.start(from, snapshot, core.get().term(), snapshots.callOffDeletion());
     }
 
-    /** What is being fetched is not needed any more. */
+    /** Cancels the download of a snapshot that is no longer needed. */
     void abandon(long snapshotId) {
         fetched(snapshotId);
         fetcher.finish(snapshotId);
     }
 
-    /** The news may be of a fetch that another one has replaced. */
+    /** Marks a snapshot download as ended, unless a download of another snapshot has replaced it. */
     private void fetched(long snapshotId) {
         if (fetching != null && fetching.id() == snapshotId) {
             fetching = null;
@@ -243,13 +247,16 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
         });
     }
 
-    /** Replaces the state machine's state. */
+    /**
+     * Queues a downloaded snapshot for the applier to restore (§7). It shares the queue with committed entries, so no
+     * earlier entry can be applied on top of the snapshot and take effect twice.
+     */
     void install(SnapshotMeta snapshot) {
         installing = true;
         applier.accept(new ApplierTask.Restore(snapshot));
     }
 
-    /** The state machine contains the snapshot. The applier's thread. */
+    /** Completes the installation of a snapshot that the state machine has restored. Called on the applier's thread. */
     void restored(SnapshotMeta snapshot) {
         inbox.offer(now -> {
             installing = false;
@@ -282,6 +289,6 @@ final class SnapshotTraffic implements Snapshots.Reports, SnapshotFetcher.Report
     private void onCompacted(long firstIndex, long now) {
         compaction.onDone();
         core.get().onCompacted(firstIndex);
-        compact(now); // A later snapshot may have been there before this ended.
+        compact(now); // A newer snapshot may have been written during the compaction.
     }
 }

@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when this member takes a snapshot, one at a time: the applier freezes the state, the snapshot worker writes it
- * while commands go on being applied.
+ * Takes this member's snapshots, one at a time. The applier captures the state, and the snapshot worker writes it while
+ * further commands are applied (D§5.1.1).
  *
- * <p><b>Threads:</b> the loop, but for {@link #write}.
+ * <p><b>Threads:</b> the loop, except for {@link #write}.
  *
- * <p><b>Failure:</b> a snapshot that cannot be written is reported and tried again later; the group goes on.
+ * <p><b>Failure:</b> an I/O error is reported, and the snapshot is retried later. The group keeps running.
  */
 final class Snapshots {
     private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
@@ -50,15 +50,15 @@ final class Snapshots {
     /** A caller that waits for a snapshot of {@code index} or later. */
     private record Waiter(long index, CompletableFuture<Long> done) {}
 
-    /** What writing a snapshot leads to. <b>Threads:</b> called on the snapshot worker. */
+    /** Receives the outcome of writing a snapshot. <b>Threads:</b> called on the snapshot worker. */
     interface Reports {
-        /** It is there, durable. */
+        /** Reports that the snapshot is written and durable. */
         void written(SnapshotMeta snapshot, long tookNanos);
 
-        /** It could not be written. */
+        /** Reports that an I/O error prevented writing the snapshot. */
         void notWritten(IOException cause);
 
-        /** The state machine failed while it wrote. */
+        /** Reports that the state machine threw an unchecked exception while writing the snapshot. */
         void broken(RuntimeException cause);
     }
 
@@ -85,17 +85,17 @@ final class Snapshots {
         this.attemptedAt = latestIndex();
     }
 
-    /** The newest snapshot there is. */
+    /** Returns the newest snapshot, or null if there is none. */
     @Nullable SnapshotMeta latest() {
         return latest;
     }
 
-    /** What the newest snapshot stands for, 0 if there is none. */
+    /** Returns the last included index of the newest snapshot, or 0 if there is none. */
     long latestIndex() {
         return latest == null ? 0 : latest.lastIncluded().index();
     }
 
-    /** The applier has got to {@code index}; a state machine in memory is snapshot from time to time. */
+    /** Takes a snapshot if a follower needs one, or if the periodic snapshot of an in-memory state machine is due. */
     void onApplied(long index, long durableIndex) {
         boolean due = durableIndex == 0 && index - attemptedAt >= everyEntries;
         boolean needed = neededIndex > latestIndex() && index >= neededIndex && index > attemptedAt;
@@ -104,7 +104,7 @@ final class Snapshots {
         }
     }
 
-    /** Somebody wants a snapshot of what is applied now. */
+    /** Completes {@code done} when a snapshot includes {@code appliedIndex}, and takes one if necessary. */
     void request(CompletableFuture<Long> done, long appliedIndex) {
         if (appliedIndex == latestIndex()) {
             notifier.execute(() -> done.complete(appliedIndex));
@@ -116,7 +116,9 @@ final class Snapshots {
         }
     }
 
-    /** A peer needs a snapshot of {@code atLeast} or later; it is taken as soon as that is applied. */
+    /**
+     * Records that a follower needs a snapshot at {@code minIndex} or later. It is taken once that index is applied.
+     */
     void need(long atLeast, long appliedIndex) {
         neededIndex = Math.max(neededIndex, atLeast);
         retryNeeded(appliedIndex);
@@ -135,7 +137,10 @@ final class Snapshots {
         applier.accept(new ApplierTask.TakeSnapshot(ids.nextId()));
     }
 
-    /** The state is frozen: has it written. Called by the applier. */
+    /**
+     * Writes the captured state on the snapshot worker. Called by the applier. The snapshot is reported only when it is
+     * durable, because the report allows the log to be compacted (§7).
+     */
     void write(SnapshotMeta draft, StateMachine.Snapshot state) {
         long begun = clock.nanoTime();
         writer.execute(() -> {
@@ -152,7 +157,7 @@ final class Snapshots {
         });
     }
 
-    /** The store still needs its stream after the state machine has closed it. */
+    /** Turns {@code close} into {@code flush}, because the snapshot store still needs the stream afterwards. */
     private static final class FlushOnClose extends FilterOutputStream {
         FlushOnClose(OutputStream out) {
             super(out);
@@ -169,24 +174,24 @@ final class Snapshots {
         }
     }
 
-    /** A snapshot was taken here; meanwhile the applier may have got so far that the next one is due. */
+    /** Completes the requests that a newly written snapshot satisfies, and starts the next snapshot if one is due. */
     void onWritten(SnapshotMeta snapshot, long appliedIndex, long durableIndex) {
         taking = false;
         long index = snapshot.lastIncluded().index();
-        if (index >= latestIndex()) { // Else a peer's was installed while this one was written.
+        if (index >= latestIndex()) { // A newer snapshot from a peer may have been installed in the meantime.
             latest = snapshot;
         }
         List<Waiter> served =
                 waiting.stream().filter(each -> each.index() <= index).toList();
         waiting.removeIf(each -> each.index() <= index);
         notifier.execute(() -> served.forEach(each -> each.done().complete(index)));
-        if (!waiting.isEmpty()) { // They were requested after this snapshot's state was frozen.
+        if (!waiting.isEmpty()) { // The remaining requests need a later state than this snapshot has.
             take(appliedIndex);
         }
         onApplied(appliedIndex, durableIndex);
     }
 
-    /** A snapshot could not be taken. */
+    /** Logs a failed snapshot, and fails the requests that were waiting for it. */
     void onNotWritten(IOException cause) {
         taking = false;
         log.warn("could not write a snapshot; the log grows until a snapshot succeeds: group={}", groupId, cause);
@@ -194,13 +199,13 @@ final class Snapshots {
                 Refusal.SICK_DISK, 0, "group " + groupId + " could not write the snapshot: " + cause));
     }
 
-    /** A snapshot of a peer was installed. */
+    /** Records a snapshot that was installed from a peer as the newest one. */
     void onInstalled(SnapshotMeta snapshot) {
         latest = snapshot;
         attemptedAt = snapshot.lastIncluded().index();
     }
 
-    /** The group stops. */
+    /** Fails all requests that are waiting for a snapshot. */
     void failWaiting(RaftException failure) {
         List<Waiter> failed = List.copyOf(waiting);
         waiting.clear();
@@ -209,7 +214,7 @@ final class Snapshots {
         }
     }
 
-    /** Deletes older snapshots, unless something is being written beside them. */
+    /** Deletes all snapshots except the newest, unless a snapshot is being written. */
     void deleteObsolete() {
         SnapshotMeta keep = latest;
         if (!taking && keep != null) {
@@ -219,9 +224,9 @@ final class Snapshots {
     }
 
     /**
-     * A peer's snapshot is about to come, which a deletion that was decided before would take with it.
+     * Cancels queued deletions of old snapshots, because they would also delete the one that is about to be fetched.
      *
-     * @return waits for one that has begun; to be run before the snapshot is stored, and not on the loop
+     * @return a task that waits for a running deletion; run it before storing the snapshot, and not on the loop
      */
     Runnable callOffDeletion() {
         Deletions unwanted = deletions;
@@ -230,7 +235,10 @@ final class Snapshots {
         return unwanted::awaitEnd;
     }
 
-    /** Those between two fetches. <b>Threads:</b> any. */
+    /**
+     * The snapshot deletions that were queued since the last download began, which are canceled together.
+     * <b>Threads:</b> any.
+     */
     private final class Deletions {
         private volatile boolean isCalledOff;
 

@@ -9,20 +9,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in front of a worker: whoever has work offers it, the worker takes everything that has queued since its last
- * turn and handles it as one batch. Batching is never timed; it is what piled up while the stage was busy.
+ * A work queue whose worker handles all queued items as one batch. No timer delays a batch: it consists of the items
+ * that arrived while the worker was busy.
  *
- * <p>The queue is a stack that callers swap their item onto and the worker takes off whole: one atomic operation an
- * item, and no allocation for what is {@link Queued} itself.
+ * <p>The queue is a lock-free stack that the worker takes as a whole and reverses. Adding an item costs one atomic
+ * operation, and no allocation if the item extends {@link Queued}.
  *
- * <p><b>Threads:</b> any may offer; batches are handled on the worker, one at a time (or, where a caller wants it so, on
- * another: {@link #scheduleOn}). A stage that is scheduled or
- * running is not scheduled again, so a busy stage costs its callers no wake-up.
+ * <p><b>Threads:</b> any thread may add items. Batches run one at a time on the worker, or on another one with
+ * {@link #scheduleOn}. A stage that is scheduled or running is not scheduled again, so a busy stage needs no wake-ups.
  *
- * <p><b>Memory:</b> bounded by what its callers may have under way; each documents its bound.
+ * <p><b>Memory:</b> the queue has no limit of its own. Each user limits its items in flight.
  */
 final class Stage<T> {
-    /** More than this at once would delay timers and the other groups of the worker. */
+    /** A larger batch would delay timers and the other groups that share the worker. */
     private static final int MAX_BATCH = 4096;
 
     private final Worker worker;
@@ -31,10 +30,10 @@ final class Stage<T> {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final List<T> batch = new ArrayList<>();
     private final Runnable turn = this::turn;
-    /** What was taken off the stack and is not handled yet, the oldest first. */
+    /** The items that were taken from the stack but not handled yet, oldest first. */
     private @Nullable Queued taken;
 
-    /** An item with a place for its neighbour in the queue. It may be in one queue at a time. */
+    /** An item that contains its own queue link, so it can be in only one queue at a time. */
     abstract static class Queued {
         private @Nullable Queued next;
     }
@@ -47,7 +46,7 @@ final class Stage<T> {
         }
     }
 
-    /** A stage on {@code worker}; the list given to {@code handler} is reused for the next batch. */
+    /** Creates a stage on {@code worker}. The list that {@code handler} receives is reused for the next batch. */
     Stage(Worker worker, Consumer<List<T>> handler) {
         this.worker = worker;
         this.handler = handler;
@@ -59,7 +58,7 @@ final class Stage<T> {
         schedule();
     }
 
-    /** Queues {@code item} for the next turn, whenever somebody else brings that about. */
+    /** Queues {@code item} without waking the worker. The item is handled with the next batch. */
     void leave(T item) {
         Queued queued = item instanceof Queued itself ? itself : new Box(item);
         Queued below;
@@ -69,7 +68,7 @@ final class Stage<T> {
         } while (!newest.weakCompareAndSetVolatile(below, queued));
     }
 
-    /** Makes sure that there is a turn for what has queued. */
+    /** Schedules the worker to handle the queued items, unless it is already scheduled or running. */
     void schedule() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             worker.execute(turn);
@@ -77,12 +76,12 @@ final class Stage<T> {
     }
 
     /**
-     * Makes sure that there is a turn for what has queued, and lets it take place elsewhere, this once. One turn at a time
-     * all the same, each of which sees what those before it did.
+     * Schedules the next batch on a different worker. Batches still run one at a time, and each sees the effects of the
+     * earlier ones.
      *
-     * @param other a worker other than the stage's own
-     * @param behind what to do there after the turn
-     * @return false if a turn was due anyway, on whichever worker
+     * @param other the worker to use for this batch only
+     * @param behind runs on that worker after the batch
+     * @return false if a batch was already scheduled or running, in which case nothing is done
      */
     boolean scheduleOn(Worker other, Runnable behind) {
         if (scheduled.get() || !scheduled.compareAndSet(false, true)) {
@@ -102,13 +101,14 @@ final class Stage<T> {
         try {
             handle(false);
         } finally {
-            boolean some = taken != null; // Looked at while the turn is still this worker's.
+            // Read the field before clearing `scheduled`, which lets another worker change it.
+            boolean some = taken != null;
             scheduled.set(false);
             goOn(some);
         }
     }
 
-    /** Has what has queued handled at once, even if that is nothing. Called on the worker, not by the handler. */
+    /** Calls the handler immediately, even if the queue is empty. Must run on the worker, outside the handler. */
     void runNow() {
         try {
             handle(true);
@@ -134,7 +134,7 @@ final class Stage<T> {
         }
     }
 
-    @SuppressWarnings("unchecked") // Only items of this type are offered.
+    @SuppressWarnings("unchecked") // Only items of type T are ever queued.
     private void take() {
         Queued next = taken != null ? taken : oldestFirst(newest.getAndSet(null));
         while (next != null && batch.size() < MAX_BATCH) {

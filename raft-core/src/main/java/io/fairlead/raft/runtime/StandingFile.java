@@ -9,16 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Remembers, across restarts, that a member is not {@link Standing#WHOLE} for a reason that its log cannot know: that it
- * began with an empty disk, or that the log is gone altogether. There is no file once the member is whole and has written
- * something.
+ * Persists a member's repair state when the log cannot record it: the member started with an empty disk, or its whole
+ * log is missing. The file is deleted once the member has recovered ({@link Standing#WHOLE}) and synced its log.
  *
- * <p>The body of the {@link ReplacedFile} is the standing and why, in UTF-8, a blank between them.
+ * <p>The body of the {@link ReplacedFile} is the state's name, a space and the reason, in UTF-8.
  *
  * <p><b>Threads:</b> one at a time.
  */
 final class StandingFile {
-    private static final int MAGIC = 0x464C5354; // "FLST"
+    private static final int MAGIC = 0x464C5354; // "FLST" in ASCII.
 
     private final ReplacedFile file;
 
@@ -27,7 +26,7 @@ final class StandingFile {
     }
 
     /**
-     * What was written last; a file that is damaged says that everything is in doubt.
+     * Returns the stored repair state, if any. A corrupt file yields the most cautious state, {@code IN_DOUBT}.
      *
      * @throws IOException if the disk fails
      */
@@ -44,16 +43,16 @@ final class StandingFile {
         try {
             return Standing.valueOf(words[0]);
         } catch (IllegalArgumentException e) {
-            return Standing.IN_DOUBT; // A later version's; whatever it means, this is safe.
+            return Standing.IN_DOUBT; // A newer release wrote an unknown state; use the most cautious one.
         }
     }
 
-    /** Replaces what was written before; durable when this returns. */
+    /** Replaces the stored repair state. The change is durable when this method returns. */
     void write(Standing standing, String why) throws IOException {
         file.write(ByteBuffer.wrap((standing + " " + why).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The member is whole, and its log has something in it. Durable when this returns. */
+    /** Durably deletes the repair state. Call it only when the member has recovered and its log is not empty. */
     void delete() throws IOException {
         file.delete();
     }

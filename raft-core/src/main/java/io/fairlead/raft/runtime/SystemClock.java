@@ -2,7 +2,7 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.spi.Clock;
 
-/** The machine's clocks. <b>Threads:</b> any. */
+/** Reads the system's monotonic clock and wall clock. <b>Threads:</b> any. */
 public final class SystemClock implements Clock {
     @Override
     public long nanoTime() {

@@ -4,8 +4,8 @@ import io.fairlead.raft.spi.Worker;
 import java.util.List;
 
 /**
- * Throws if the current thread is one of the workers that a result needs. Waiting there would block that worker, and
- * every group that shares it, for good.
+ * Prevents deadlocks: throws if a caller waits for a result on a worker that is needed to produce it. That would block
+ * the worker forever, and with it every group that shares it.
  *
  * <p><b>Threads:</b> any.
  */

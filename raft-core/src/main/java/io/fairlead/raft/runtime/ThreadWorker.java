@@ -9,16 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker that is a thread: it runs what is queued, then what is due, then sleeps until the next timer.
+ * A worker with its own thread. It runs queued tasks, then due timers, and then sleeps until there is more work.
  *
- * <p><b>Threads:</b> tasks and timers are handed in through one queue; the heap of timers belongs to the thread. The
- * thread says that it is about to sleep before it looks at the queue for the last time, and whoever queues looks at
- * that flag afterwards: either sees the other, so no wake-up is lost, and a running worker is never woken.
+ * <p><b>Threads:</b> tasks and timers arrive through one queue, and only the worker's thread uses the timer heap. The
+ * thread sets {@code sleeping} before its last check of the queue, and producers read the flag after adding a task. So
+ * no wake-up is lost, and a running worker is not woken.
  */
 final class ThreadWorker implements Worker, Runnable {
     private static final Logger log = LoggerFactory.getLogger(ThreadWorker.class);
 
-    /** So that a queue that never runs dry does not hold up timers. */
+    /** Timers are checked after this many tasks, so that a busy queue cannot starve them. */
     private static final int TASKS_BETWEEN_TIMERS = 32;
 
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
@@ -30,10 +30,10 @@ final class ThreadWorker implements Worker, Runnable {
 
     private ThreadWorker(String name) {
         thread = new Thread(this, name);
-        thread.setDaemon(true); // A process that forgot to close its node must still be able to end.
+        thread.setDaemon(true); // The JVM must be able to exit even if the node was not closed.
     }
 
-    /** A worker on a new thread of this name. */
+    /** Starts a worker on a new thread with the given name. */
     static ThreadWorker start(String name) {
         ThreadWorker worker = new ThreadWorker(name);
         worker.thread.start();
@@ -113,13 +113,14 @@ final class ThreadWorker implements Worker, Runnable {
                     LockSupport.parkNanos(this, delayNanos);
                 }
                 boolean ignored =
-                        Thread.interrupted(); // Nobody is meant to interrupt; it must not turn sleep into a spin.
+                        // Clear a stray interrupt, which would make every later park return immediately.
+                        Thread.interrupted();
             }
             sleeping = false;
         }
     }
 
-    /** Runs what is due and tells how long nothing else is, {@link Long#MAX_VALUE} if there is no timer. */
+    /** Runs the due timers. Returns the nanoseconds until the next one, or {@link Long#MAX_VALUE} if there is none. */
     private long runDueTimers() {
         if (timers.isEmpty()) {
             return Long.MAX_VALUE;
@@ -135,7 +136,7 @@ final class ThreadWorker implements Worker, Runnable {
         return next == null ? Long.MAX_VALUE : Math.max(0, next.dueNanos - System.nanoTime());
     }
 
-    @SuppressWarnings("CatchingUnchecked") // The root of the thread: what gets here must not end it.
+    @SuppressWarnings("CatchingUnchecked") // A failing task must not end the worker's thread.
     private void run(Runnable task) {
         try {
             task.run();
@@ -144,7 +145,7 @@ final class ThreadWorker implements Worker, Runnable {
         }
     }
 
-    /** A task with its time; those of the same time run in the order in which they were handed in. */
+    /** A task with a due time. Tasks with the same due time run in the order in which they were scheduled. */
     private static final class TimedTask implements Timer, Comparable<TimedTask> {
         final long dueNanos;
         final Runnable task;

@@ -3,11 +3,11 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.raft.spi.Workers;
 
-/** One platform thread per worker. <b>Threads:</b> any. */
+/** Starts one platform thread per worker. <b>Threads:</b> any. */
 public final class ThreadWorkers implements Workers {
     private final String prefix;
 
-    /** Workers whose threads are named {@code prefix} and what they do. */
+    /** Creates workers whose thread names consist of {@code prefix} and the worker's name. */
     public ThreadWorkers(String prefix) {
         this.prefix = prefix;
     }

@@ -3,7 +3,7 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.spi.Clock;
 import java.util.concurrent.TimeUnit;
 
-/** Spreads bytes evenly over time: whoever wants to move some learns when. <b>Threads:</b> one at a time. */
+/** Limits bandwidth by computing how long each transfer must wait. <b>Threads:</b> one at a time. */
 final class Throttle {
     private final Clock clock;
     private final long bytesPerSecond;
@@ -15,15 +15,15 @@ final class Throttle {
         this.freeAt = clock.nanoTime();
     }
 
-    /** Books room for {@code bytes} behind all that was booked before, and answers in how many nanoseconds it begins. */
+    /** Reserves bandwidth for {@code bytes} after all earlier reservations, and returns the nanoseconds to wait. */
     long book(int bytes) {
         long now = clock.nanoTime();
-        long begin = freeAt - now > 0 ? freeAt : now; // What was not used is not saved up.
+        long begin = freeAt - now > 0 ? freeAt : now; // Unused bandwidth does not accumulate.
         freeAt = begin + (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
         return begin - now;
     }
 
-    /** In how many nanoseconds all that was booked will have had its room. */
+    /** Returns the nanoseconds until all reserved transfers have ended. */
     long backlogNanos() {
         return Math.max(0, freeAt - clock.nanoTime());
     }

@@ -14,17 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the election timeout with what is measured: it should be an order of magnitude above the time that it takes
- * to reach the others and have their disks answer (§5.6: broadcast time). The log says once in a process what is wrong,
- * when it has been so for a while: everything is slow when a process starts. {@code explain()} says it as long as it is.
+ * Warns if the election timeout is less than 10 times the measured broadcast time, which is a round trip plus a log
+ * sync (§5.6). The warning is logged once per process, and only if the problem persists, because everything is slow at
+ * startup. {@code explain()} reports the problem for as long as it lasts.
  *
- * <p><b>Threads:</b> the loop; the log writer for its syncs.
+ * <p><b>Threads:</b> the loop; sync times arrive on the log writer.
  */
 final class TimerAdvice implements RaftListener {
     private static final Logger log = LoggerFactory.getLogger(TimerAdvice.class);
 
     private static final int ENOUGH = 10;
-    /** Medians in a row that must be bad. */
+    /** The warning is logged after this many consecutive median latencies were too high. */
     private static final int SURE = 50;
 
     private static final double MILLIS = 1e6;
@@ -39,7 +39,11 @@ final class TimerAdvice implements RaftListener {
     private final AtomicBoolean said;
     private final AtomicInteger badInARow = new AtomicInteger();
 
-    /** @param said whether the log has been told already by a group of this process; one is enough */
+    /**
+     * Creates the election timeout advisor of a group.
+     *
+     * @param said whether any group of this process has already logged the warning
+     */
     TimerAdvice(long groupId, long memberId, RaftConfig config, AtomicBoolean said) {
         this.groupId = groupId;
         this.memberId = memberId;
@@ -47,14 +51,14 @@ final class TimerAdvice implements RaftListener {
         this.said = said;
     }
 
-    /** Measurements, a few at a time. */
+    /** Computes the median of each consecutive group of {@value #SIZE} latency samples. */
     private static final class Recent {
         private static final int SIZE = 8;
         private final long[] values = new long[SIZE];
         private int count;
         private long median;
 
-        /** Answers whether there is a new median. */
+        /** Adds a sample, and returns whether it completed a window and so produced a new median. */
         boolean add(long value) {
             values[count++] = value;
             if (count < SIZE) {
@@ -66,7 +70,7 @@ final class TimerAdvice implements RaftListener {
             return true;
         }
 
-        /** That of the last few that are complete; 0 before there are so many. */
+        /** Returns the median of the last complete window of samples, or 0 if there is none yet. */
         long median() {
             return median;
         }
@@ -86,7 +90,7 @@ final class TimerAdvice implements RaftListener {
         roundTrips.keySet().removeIf(peer -> !inForce.contains(peer));
     }
 
-    /** A peer has answered a heartbeat of this leader. */
+    /** Records the round-trip time of a heartbeat from this leader to a peer. */
     void onAnswer(long peer, long tookNanos) {
         if (roundTrips.computeIfAbsent(peer, any -> new Recent()).add(tookNanos)) {
             say(findings());
@@ -101,7 +105,7 @@ final class TimerAdvice implements RaftListener {
         }
     }
 
-    /** What should be changed, if anything. */
+    /** Returns a recommendation to raise the election timeout, or an empty list if the timeout is long enough. */
     List<String> findings() {
         long farthest = 0;
         long roundTrip = 0;

@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the table knows of one session.
+ * The replicated state of one client session: its limits, last activity and cached results.
  *
  * <p><b>Threads:</b> the applier.
  */
@@ -29,7 +29,7 @@ final class ClientRecord<R> {
         this.usedIndex = usedIndex;
     }
 
-    /** The same now, which later changes of this one do not change. */
+    /** Returns a copy of the session that later changes do not affect. */
     ClientRecord<R> copy() {
         ClientRecord<R> copy =
                 new ClientRecord<>(id, timeoutNanos, maxAnswers, firstUnanswered, usedAtNanos, usedIndex);
@@ -37,7 +37,7 @@ final class ClientRecord<R> {
         return copy;
     }
 
-    /** The client gave a sign of life. */
+    /** Records a command or keep-alive from the client, which restarts the session's timeout. */
     void used(long index, long nowNanos) {
         usedIndex = index;
         usedAtNanos = nowNanos;
@@ -47,7 +47,10 @@ final class ClientRecord<R> {
         return nowNanos - usedAtNanos >= timeoutNanos;
     }
 
-    /** The client has all answers below {@code sequence}: forgets them. */
+    /**
+     * Discards the cached results below {@code sequence}, which the client has acknowledged (D§6.3). The bound never
+     * decreases: otherwise a delayed duplicate whose result was discarded would be executed again.
+     */
     void answeredBelow(long sequence, LongConsumer forgotten) {
         if (sequence <= firstUnanswered) {
             return;
@@ -59,12 +62,12 @@ final class ClientRecord<R> {
         }
     }
 
-    /** The answer that is kept for a sequence number, if any. */
+    /** Returns the cached result for a sequence number, or null. */
     @Nullable KeptAnswer<R> answer(long sequence) {
         return answers.get(sequence);
     }
 
-    /** A command that was not executed before will be answered. */
+    /** Adds a command's result to the session's cache. */
     void keep(KeptAnswer<R> answer) {
         answers.put(answer.sequence(), answer);
     }
@@ -97,7 +100,7 @@ final class ClientRecord<R> {
         return usedAtNanos;
     }
 
-    /** The entry that used it last: sessions in the order of these are in the order of their use. */
+    /** Returns the index of the last entry that used this session, which determines the eviction order. */
     long usedIndex() {
         return usedIndex;
     }

@@ -4,10 +4,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of a session's command, kept until the client has it. It is put into the table before the command is
- * executed, so that a second copy in the same batch finds it, and gets its value afterwards.
+ * The result of a session's command, cached until the client acknowledges it. It is added to the session table before
+ * the command runs, so that a duplicate in the same batch finds it, and gets its value afterwards.
  *
- * <p><b>Threads:</b> the applier, until it has its value; then it does not change.
+ * <p><b>Threads:</b> the applier until the value is set; the object does not change after that.
  */
 final class KeptAnswer<R> implements Supplier<Answer<R>> {
     private final long sequence;
@@ -17,7 +17,7 @@ final class KeptAnswer<R> implements Supplier<Answer<R>> {
         this.sequence = sequence;
     }
 
-    /** The answer that was kept before. */
+    /** Creates a cached result that was loaded from storage. */
     KeptAnswer(long sequence, R value) {
         this.sequence = sequence;
         this.value = value;

@@ -1,8 +1,8 @@
 package io.fairlead.raft.session;
 
 /**
- * The clock whose readings a leader puts into the log. Time in which the process stood still does not count: its clients
- * could not have shown that they are alive.
+ * The clock whose readings a leader writes to the log to expire sessions. It leaves out process pauses, because clients
+ * could not renew their sessions during them.
  *
  * <p><b>Threads:</b> the session worker.
  */
@@ -14,8 +14,10 @@ final class LeaderClock {
     private long toldNanos;
 
     /**
-     * @param longestStepNanos what passes at most between two looks at the clock, unless the process stands still
-     * @param tickNanos how often the time is told
+     * Creates a leader clock that starts at 0.
+     *
+     * @param longestStepNanos the most that one update advances the clock; a longer gap counts as a process pause
+     * @param tickNanos the interval at which readings are written to the log
      */
     LeaderClock(long nowNanos, long longestStepNanos, long tickNanos) {
         this.seenNanos = nowNanos;
@@ -23,14 +25,14 @@ final class LeaderClock {
         this.tickNanos = tickNanos;
     }
 
-    /** Looks at the clock; tells whether the time should be told again. */
+    /** Advances the clock, and returns whether a new reading should be written to the log. */
     boolean look(long nowNanos) {
         readingNanos += Math.min(nowNanos - seenNanos, longestStepNanos);
         seenNanos = nowNanos;
         return readingNanos - toldNanos >= tickNanos;
     }
 
-    /** What to tell. */
+    /** Returns the clock reading to write to the log, and starts the next interval. */
     long read() {
         toldNanos = readingNanos;
         return readingNanos;

@@ -1,9 +1,9 @@
 package io.fairlead.raft.session;
 
 /**
- * The time that the log tells: how long leaders have led, by their own clocks, between their readings in the log. It
- * does not depend on any clock's origin, never goes back, stands still while nobody leads, and is the same on all members
- * that have applied the same.
+ * A replicated clock for session expiry. It sums the intervals between each leader's clock readings in the log. It is
+ * independent of the clocks' origins, never goes back, stops while there is no leader, and is equal on all members at
+ * the same applied index.
  *
  * <p><b>Threads:</b> the applier.
  */
@@ -12,17 +12,20 @@ final class LogTime {
     private long readingNanos;
     private long nowNanos;
 
-    /** The time from which the log is told on. */
+    /** Replaces the clock's state, for example from a snapshot. */
     void reset(long newTerm, long newReadingNanos, long newNowNanos) {
         term = newTerm;
         readingNanos = newReadingNanos;
         nowNanos = newNowNanos;
     }
 
-    /** A reading of the clock of the leader of {@code entryTerm}. A term's first one only begins to count. */
+    /**
+     * Advances the time by a leader's clock reading. The first reading of a term only sets the baseline, because the
+     * clocks of different leaders are not comparable.
+     */
     void advance(long entryTerm, long newReadingNanos) {
         if (entryTerm == term && newReadingNanos <= readingNanos) {
-            return; // It was overtaken by a later one.
+            return; // A later clock reading has already been applied.
         }
         if (entryTerm == term) {
             nowNanos += newReadingNanos - readingNanos;
@@ -39,7 +42,7 @@ final class LogTime {
         return readingNanos;
     }
 
-    /** Nanoseconds since the first reading. */
+    /** Returns the log time, in nanoseconds since the first clock reading. */
     long nowNanos() {
         return nowNanos;
     }

@@ -4,59 +4,62 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * What the commands of a group with sessions say: the state machine's own command, and what the table of sessions has to
- * know of it. All that decides about a session stands here or in the table, so every member decides alike.
+ * The payload of a log entry in a group with sessions: a session operation, or an application command with its session
+ * header. Every decision about a session depends only on these requests, so all members decide alike.
  */
 sealed interface Request {
-    /** A command without a session: applied as often as it is committed. */
+    /** A command without a session. It is not deduplicated, so every committed copy is applied. */
     record Plain(ByteBuffer command) implements Request {}
 
     /**
      * Opens a session.
      *
-     * @param name the session's id, drawn at random for this entry: indexes are given out again after a disaster, and with
-     *     them a lost session would become another client's. 0 in logs of older versions: the id is the entry's index
-     * @param timeoutNanos of log time without a sign of life after which the session is expired
-     * @param maxAnswers answers kept for the session at most
-     * @param maxSessions sessions there may be, this one included; those used longest ago make room
+     * @param name the random session ID. A log index would not be unique, because disaster recovery reuses indexes, and
+     *     two clients could then share a session. Logs of older releases have 0, which means the entry's index
+     * @param timeoutNanos the session expires after this much log time without a command or keep-alive
+     * @param maxAnswers the maximum number of cached results for the session
+     * @param maxSessions the maximum number of sessions, including this one; the least recently used are evicted
      */
     record Open(long name, long timeoutNanos, int maxAnswers, int maxSessions) implements Request {}
 
     /**
-     * A command of a session.
+     * Executes a command at most once within a session.
      *
-     * @param firstUnanswered all sequence numbers below have been answered: their answers need not be kept
+     * @param firstUnanswered the client no longer needs the results below this sequence number
      */
     record Execute(long session, long sequence, long firstUnanswered, ByteBuffer command) implements Request {}
 
-    /** A session's client is alive, and has been answered everything below {@code firstUnanswered}. */
+    /** Renews a session, and acknowledges the results below {@code firstUnanswered}. */
     record KeepAlive(long session, long firstUnanswered) implements Request {}
 
-    /** A session is over. */
+    /** Closes a session and discards its cached results. */
     record Close(long session) implements Request {}
 
     /**
-     * The leader's clock. Readings of one term are of one clock of one process; those of different terms have nothing to
-     * do with each other.
+     * A reading of the leader's clock. Only readings from the same term are comparable.
      *
-     * @param term in which the proposer leads; if the entry is of another one, the reading means nothing
+     * @param term the term in which the proposer was leader; the reading is ignored if its entry has another term
      */
     record Clock(long term, long readingNanos) implements Request {}
 
     /**
-     * Says in the bytes of an {@link Execute} that more has been answered, when it is proposed once more.
+     * Updates {@code firstUnanswered} in an encoded {@link Execute}, so that a retry acknowledges the latest results.
      */
     static void answeredBelow(ByteBuffer execute, long firstUnanswered) {
         execute.putLong(FIRST_UNANSWERED, firstUnanswered);
     }
 
-    /** Where it stands in an {@link Execute}, behind the tag, the session and the sequence number. */
+    /**
+     * The offset of {@code firstUnanswered} in an encoded {@link Execute}, after the tag, session and sequence number.
+     */
     int FIRST_UNANSWERED = 1 + 8 + 8;
 
-    /** Distinguishes the bytes of all of these from commands that were proposed without sessions. */
+    /**
+     * The high bits of every tag byte, which distinguish session requests from commands of a group without sessions.
+     */
     byte MARK = (byte) 0xE0;
 
-    /** The bytes to propose. */
+    /** Encodes this request as the payload of a log entry. */
     default ByteBuffer encode() {
         if (this instanceof Execute execute) {
             return tagged(2, 24 + execute.command.remaining())
@@ -93,9 +96,9 @@ sealed interface Request {
     }
 
     /**
-     * What {@link #encode} made the bytes of.
+     * Decodes a request from the payload of a log entry.
      *
-     * @throws IllegalArgumentException if it was not {@link #encode}
+     * @throws IllegalArgumentException if the payload is truncated or has an unknown tag
      */
     static Request decode(ByteBuffer payload) {
         ByteBuffer in = payload.duplicate();

@@ -28,7 +28,11 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
     private volatile boolean inDoubt;
     private volatile @Nullable RaftException refused;
 
-    /** @param inDoubt whether somebody else may have proposed the same before */
+    /**
+     * Creates a request that has not been proposed yet.
+     *
+     * @param inDoubt whether a previous owner of the session may already have proposed the same request
+     */
     RetryingRequest(SessionGroup<R> group, long patienceNanos, boolean inDoubt) {
         super(group.guard());
         this.group = group;
@@ -36,13 +40,13 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
         this.inDoubt = inDoubt;
     }
 
-    /** What to propose now. */
+    /** Returns the encoded request for the next attempt. */
     abstract ByteBuffer request();
 
-    /** Some copy is applied, and says this. */
+    /** Handles the response after one of the attempts has been applied. */
     abstract void answered(Answer<R> answer);
 
-    /** Proposes it, unless it is over. */
+    /** Proposes the request, unless it has completed or timed out. */
     final void attempt() {
         if (isDone() || isOverdue(group.nanoTime())) {
             return;
@@ -80,19 +84,19 @@ abstract class RetryingRequest<R, T> extends GuardedFuture<T> implements Proposa
         }
     }
 
-    /** Nothing came of the last attempt. */
+    /** Schedules a retry with exponential backoff after a failed attempt. */
     final void tryLater(RaftException why) {
         refused = why;
         group.attemptLater(this, pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
     }
 
-    /** What is known while there is no answer. */
+    /** Returns {@code UNKNOWN} if an earlier attempt may have been applied, and {@code NONE} otherwise. */
     final Effect effect() {
         return inDoubt ? Effect.UNKNOWN : Effect.NONE;
     }
 
-    /** Ends it if its time is over; tells whether it was. */
+    /** Fails the request if its deadline has passed, and returns whether the deadline has passed. */
     final boolean isOverdue(long nowNanos) {
         if (nowNanos - deadlineNanos < 0) {
             return false;

@@ -45,7 +45,7 @@ public final class Session<R> {
     private final AtomicLong nextSequence;
     private final AtomicLong firstUnanswered;
     private final AtomicReferenceArray<@Nullable SessionCommand> commands;
-    /** Those that came when too many were under way; changed under itself. */
+    /** The commands that are queued because too many are in flight. Guarded by the queue's own monitor. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
     private volatile boolean isAnyWaiting;
@@ -63,7 +63,8 @@ public final class Session<R> {
         this.nextSequence = new AtomicLong(firstUnanswered);
         this.firstUnanswered = new AtomicLong(firstUnanswered);
         this.commands = new AtomicReferenceArray<>(maxUnanswered);
-        long timeoutNanos = resumed ? group.config().timeout().toNanos() : 0; // Nobody knows when it was heard of.
+        // The last activity of a resumed session is unknown, so its first keep-alive is due immediately.
+        long timeoutNanos = resumed ? group.config().timeout().toNanos() : 0;
         this.heardNanos = group.nanoTime() - timeoutNanos;
     }
 
@@ -112,7 +113,7 @@ public final class Session<R> {
             return start(new SessionCommand(sequence, command, patience.toNanos()));
         }
         CompletionStage<R> late = await(command, patience);
-        letIn(); // The last one under way may have been answered just now.
+        letIn(); // The last command in flight may have completed while this one was being queued.
         return late;
     }
 
@@ -142,7 +143,7 @@ public final class Session<R> {
                 this + " has " + maxUnanswered + " commands in flight" + more + ": try again later");
     }
 
-    /** A command that has no number yet. */
+    /** A queued command that has no sequence number yet. */
     private final class Waiting extends GuardedFuture<R> {
         private final ByteBuffer command;
         private final long deadlineNanos;
@@ -165,7 +166,7 @@ public final class Session<R> {
         }
     }
 
-    /** Something has been answered: those who wait go on, as far as there is room. */
+    /** Starts queued commands until the limit of commands in flight is reached. */
     private void letIn() {
         while (isAnyWaiting) {
             Waiting next;
@@ -178,11 +179,11 @@ public final class Session<R> {
                 }
                 next = waiting.remove();
             }
-            next.proceed(sequence); // With nothing locked: it may be answered at once.
+            next.proceed(sequence); // Start the command outside the lock, because its callbacks may run immediately.
         }
     }
 
-    /** Ends those who have waited in vain; all of them if the session is over. */
+    /** Fails the queued commands that have timed out, or all of them if the session has ended. */
     private void turnAway(long nowNanos) {
         List<Waiting> ended = new ArrayList<>();
         synchronized (waiting) {
@@ -192,7 +193,7 @@ public final class Session<R> {
                 left || expired ? over(Effect.NONE) : refusal(", and the command" + " timed out in the queue")));
     }
 
-    /** Takes the next sequence number; -1 if too many are not answered. */
+    /** Allocates the next sequence number, or returns -1 if too many commands are in flight. */
     private long nextSequence() {
         advance();
         while (true) {
@@ -219,13 +220,17 @@ public final class Session<R> {
         return firstUnanswered.get();
     }
 
-    /** A command whose number was taken but that is not in its place yet holds this up, as one without an answer does. */
+    /**
+     * Advances {@code firstUnanswered} past completed commands. It stops at a command that is in flight or not yet
+     * stored in its slot, because the group would otherwise discard a result that a retry still needs (D§6.3).
+     */
     private void advance() {
         while (true) {
             long first = firstUnanswered.get();
             SessionCommand command = commands.get(position(first));
             if (command == null || command.sequence != first || !command.isDone() || detached) {
-                return; // What ended because the session was left has not been answered.
+                // Commands that detach() failed stay unacknowledged, so that the next owner can get their results.
+                return;
             }
             if (firstUnanswered.compareAndSet(first, first + 1)) {
                 commands.compareAndSet(position(first), command, null);
@@ -272,7 +277,7 @@ public final class Session<R> {
         });
     }
 
-    /** Ends what is overdue, and keeps the session alive if nothing else does. Called from time to time. */
+    /** Fails commands that have timed out, and sends a keep-alive if the session is idle. Called periodically. */
     void look(long nowNanos) {
         long end = nextSequence.get();
         for (long sequence = firstUnanswered(); sequence < end; sequence++) {
@@ -296,7 +301,7 @@ public final class Session<R> {
         }
     }
 
-    /** What the group said of this session; null that it said nothing. */
+    /** Updates the session's status from the group's response, which is null if the request failed. */
     private void heard(@Nullable Answer<R> answer) {
         if (answer instanceof Answer.Expired) {
             expired = true;
@@ -315,7 +320,7 @@ public final class Session<R> {
         return "session " + id + " of group " + group.groupId();
     }
 
-    /** A command until it is answered. */
+    /** A session command that is retried with the same sequence number until it completes or times out. */
     private final class SessionCommand extends RetryingRequest<R, R> {
         private final long sequence;
         private final ByteBuffer request;
@@ -352,7 +357,7 @@ public final class Session<R> {
         }
     }
 
-    /** The end of the session, until the group knows of it. */
+    /** A request to close the session, which is retried until it is applied or times out. */
     private final class Closing extends RetryingRequest<R, Void> {
         Closing() {
             super(group, group.config().patience().toNanos(), false);
@@ -364,7 +369,7 @@ public final class Session<R> {
         }
 
         @Override
-        @SuppressWarnings("NullAway") // A Void future has no other value.
+        @SuppressWarnings("NullAway") // A Void future can only be completed with null.
         void answered(Answer<R> answer) {
             group.left(Session.this);
             complete(null);

@@ -88,7 +88,6 @@ public final class SessionGroup<R> implements RaftGroup<R> {
                 group.stopped().whenComplete((none, failure) -> waiting.keySet().forEach(this::attemptNow));
     }
 
-    // ---------------------------------------------------------------------------------------------- sessions
 
     /**
      * Opens a session.
@@ -128,12 +127,14 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         return sessions.getAsInt();
     }
 
-    /** A request needs the same threads as the end of the group. */
+    /**
+     * Returns the deadlock check for the futures of session requests. It is the same as for the group's stop future.
+     */
     Runnable guard() {
         return GuardedFuture.guardOf(ended);
     }
 
-    /** The opening of a session, until it is open. */
+    /** A request to open a session, which is retried until it is applied or times out. */
     private final class Opening extends RetryingRequest<R, Session<R>> {
         Opening() {
             super(SessionGroup.this, config.patience().toNanos(), false);
@@ -155,7 +156,10 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         }
     }
 
-    /** Never 0 nor an index, and no other copy's: what is random in it is what the group has drawn for this life. */
+    /**
+     * Returns a new random session ID, derived from the group's random proposal source. Bit 62 is set, so the ID cannot
+     * be 0 or a log index, which older releases use as IDs.
+     */
     private long newName() {
         Entry numbered = group.newProposal(ByteBuffer.allocate(0));
         long drawn = new SplittableRandom(numbered.source() + numbered.sequence()).nextLong();
@@ -178,7 +182,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         worker.execute(task);
     }
 
-    /** Has an errand attempted again after a pause, or as soon as the group has stopped, which ends it. */
+    /** Retries a request after a delay. If the group stops first, the retry runs immediately and fails. */
     void attemptLater(RetryingRequest<R, ?> errand, long pauseNanos) {
         long ticket = tickets.incrementAndGet();
         waiting.put(ticket, errand);
@@ -195,12 +199,12 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         }
     }
 
-    /** Nothing needs to be done for a session any more. */
+    /** Stops the keep-alives and timeout checks of a session. */
     void left(Session<R> session) {
         open.remove(session.id(), session);
     }
 
-    /** Tells what was answered, or null that nobody knows. */
+    /** A proposal callback that passes the response to a consumer, or null if the proposal failed. */
     static final class Told<R> implements ProposalCallback<Answer<R>> {
         private final Consumer<@Nullable Answer<R>> told;
 
@@ -239,7 +243,7 @@ public final class SessionGroup<R> implements RaftGroup<R> {
         lookLater();
     }
 
-    // ------------------------------------------------------------------------------- as any group, without a session
+    // The following methods implement RaftGroup. Their commands use no session and are not deduplicated.
 
     @Override
     public CompletionStage<R> propose(ByteBuffer command) {

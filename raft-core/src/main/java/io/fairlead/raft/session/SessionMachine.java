@@ -88,7 +88,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         sessions = table.size();
     }
 
-    /** Some commands that are applied together: first the table sees each of them, then the state machine what is left. */
+    /** One apply batch. The session table first filters out duplicates, and the state machine then applies the rest. */
     private final class Batch {
         private final List<Supplier<? extends @Nullable Answer<R>>> answers = new ArrayList<>();
         private final List<Command> executed = new ArrayList<>();
@@ -132,7 +132,9 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
             }
         }
 
-        /** Whoever gave the commands takes the last one looked at for the one that failed. */
+        /**
+         * Accesses the failed command in the list, because the runtime's error message names the command accessed last.
+         */
         void lookAtFailed(List<Command> commands) {
             if (executedWell < executed.size()) {
                 long index = executed.get(executedWell).index();
@@ -196,6 +198,10 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         return withSessions(stateMachine.snapshotAt(lastIncludedIndex));
     }
 
+    /**
+     * Adds a copy of the session table to a snapshot, unless the state machine stores the table itself. Without it, a
+     * member that restored the snapshot would treat retries differently from the other members (D§6.3).
+     */
     private Snapshot withSessions(Snapshot frozen) {
         if (keeper != null) {
             return frozen;
@@ -241,7 +247,7 @@ public final class SessionMachine<R> implements StateMachine<Answer<R>> {
         readRows();
     }
 
-    /** What the state machine has kept of the table is the table. */
+    /** Loads the session table from a persistent state machine, and updates the session count. */
     private void readRows() {
         if (keeper != null) {
             try {

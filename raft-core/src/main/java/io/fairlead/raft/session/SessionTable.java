@@ -8,15 +8,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All sessions of a group: which commands took effect, and what they answered (dissertation §6.3). What happens to it is
- * a function of the log alone, as with the state machine beside it.
+ * The sessions of a group, with the results of their executed commands (Raft dissertation, §6.3). Like the state
+ * machine, the table depends only on the log.
  *
- * <p><b>Memory:</b> as many sessions as the entries that open them allow, as many answers each.
+ * <p><b>Memory:</b> the entries that open sessions carry the limits on sessions and cached results.
  *
  * <p><b>Threads:</b> the applier.
  */
 final class SessionTable<R> {
-    private final LinkedHashMap<Long, ClientRecord<R>> sessions = new LinkedHashMap<>(16, 0.75f, true); // By last use.
+    // The least recently used session comes first.
+    private final LinkedHashMap<Long, ClientRecord<R>> sessions = new LinkedHashMap<>(16, 0.75f, true);
     private final LogTime time = new LogTime();
     private final TableJournal<R> journal;
 
@@ -24,7 +25,10 @@ final class SessionTable<R> {
         this.journal = journal;
     }
 
-    /** Opens a session; those used longest ago make room for it. */
+    /**
+     * Opens a session, and evicts the least recently used ones if the table is full. The limit comes from the log
+     * entry, because members with different local settings would evict different sessions and diverge (D§6.3).
+     */
     Answer<R> open(Request.Open open, long index) {
         while (!sessions.isEmpty() && sessions.size() >= open.maxSessions()) {
             end(eldest());
@@ -42,9 +46,13 @@ final class SessionTable<R> {
     }
 
     /**
-     * A command of a session.
+     * Executes a session's command at most once (§8, D§6.3).
      *
-     * @param execute asked to execute the command, and to complete the answer, if it was not executed before
+     * <p>A duplicate gets the cached result; otherwise a retry after a lost response would take effect twice. A command
+     * is rejected if its session is unknown or its result was discarded, because it may have been executed before. For
+     * the same reason, a full cache rejects new commands instead of evicting results.
+     *
+     * @param execute called to execute the command and set its result, unless it is a duplicate or is rejected
      */
     Supplier<Answer<R>> execute(Request.Execute request, long index, Execution<R> execute) {
         ClientRecord<R> session = use(request.session(), index, request.firstUnanswered());
@@ -70,11 +78,11 @@ final class SessionTable<R> {
 
     /** Executes a command that was not executed before. */
     interface Execution<R> {
-        /** Executes it, if not now then before the batch is over, and completes the answer. */
+        /** Executes the command and sets its result, at the latest by the end of the batch. */
         void execute(KeptAnswer<R> answer);
     }
 
-    /** A session's client is alive. */
+    /** Renews a session, or returns {@code Expired} if it no longer exists. */
     Answer<R> keepAlive(Request.KeepAlive request, long index) {
         return use(request.session(), index, request.firstUnanswered()) == null
                 ? new Answer.Expired<>()
@@ -91,7 +99,7 @@ final class SessionTable<R> {
         return session;
     }
 
-    /** A client needs its session no more. */
+    /** Removes a session at its client's request. Closing an unknown session succeeds too. */
     Answer<R> close(Request.Close request) {
         ClientRecord<R> session = sessions.get(request.session());
         if (session != null) {
@@ -100,7 +108,10 @@ final class SessionTable<R> {
         return new Answer.Done<>();
     }
 
-    /** The leader's clock was read; sessions of which nothing was heard for too long are over. */
+    /**
+     * Advances the log time by a leader's clock reading, and removes expired sessions. Expiry must not use the local
+     * clock: one member would execute a command that another rejects, and their states would diverge (D§6.3).
+     */
     Answer<R> clock(Request.Clock clock, long term) {
         if (clock.term() == term) {
             time.advance(term, clock.readingNanos());
@@ -132,18 +143,18 @@ final class SessionTable<R> {
         return time;
     }
 
-    /** The sessions, those used longest ago first. */
+    /** Returns the sessions, least recently used first. */
     Collection<ClientRecord<R>> inOrderOfUse() {
         return sessions.values();
     }
 
-    /** Forgets everything. */
+    /** Removes all sessions and resets the log time. */
     void clear() {
         sessions.clear();
         time.reset(0, 0, 0);
     }
 
-    /** Puts back a session that was kept elsewhere; called in the order of use. */
+    /** Adds a restored or copied session. Sessions must be added least recently used first. */
     void add(ClientRecord<R> session) {
         sessions.put(session.id(), session);
     }

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
-/** The table of sessions as bytes, whole or row by row. <b>Threads:</b> any; immutable. */
+/** Serializes the session table, as a whole or row by row. <b>Threads:</b> any; immutable. */
 final class TableFormat<R> {
     private static final int CHUNK_BYTES = 8 << 10;
 
@@ -20,9 +20,9 @@ final class TableFormat<R> {
         this.codec = codec;
     }
 
-    /** Bytes of something. */
+    /** Serializes one value. */
     interface Writing {
-        /** Writes it. */
+        /** Writes the value to {@code out}. */
         void to(DataOutput out) throws IOException;
     }
 
@@ -31,7 +31,7 @@ final class TableFormat<R> {
         try {
             writing.to(new DataOutputStream(bytes));
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // A result codec's own: memory does not fail.
+            throw new UncheckedIOException(e); // Only the result codec can throw this, since the stream is in memory.
         }
         return bytes.toByteArray();
     }
@@ -40,7 +40,7 @@ final class TableFormat<R> {
         return new DataInputStream(new ByteArrayInputStream(bytes));
     }
 
-    /** Writes a table, which nobody changes meanwhile. */
+    /** Writes the whole session table, which must not change during the call. */
     void writeTable(SessionTable<R> table, DataOutput out) throws IOException {
         writeTime(table.time(), out);
         out.writeInt(table.size());
@@ -57,7 +57,7 @@ final class TableFormat<R> {
         }
     }
 
-    /** Reads into an empty table. */
+    /** Reads a serialized session table into {@code table}, which must be empty. */
     void readTable(SessionTable<R> table, DataInput in) throws IOException {
         readTime(table.time(), in);
         for (int sessions = in.readInt(); sessions > 0; sessions--) {
@@ -70,7 +70,7 @@ final class TableFormat<R> {
         }
     }
 
-    /** Takes memory for what is there, not for what is said to come. */
+    /** Reads a length-prefixed array. The array grows as data arrives, so a corrupt length cannot exhaust the heap. */
     private static byte[] readBytes(DataInput in) throws IOException {
         int length = in.readInt();
         byte[] bytes = {};

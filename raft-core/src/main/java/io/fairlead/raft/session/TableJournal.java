@@ -1,19 +1,19 @@
 package io.fairlead.raft.session;
 
-/** Hears what changes in a table of sessions. <b>Threads:</b> the applier. */
+/** Receives the changes of a session table. <b>Threads:</b> the applier. */
 interface TableJournal<R> {
-    /** A session was opened or used. */
+    /** Called when a session is opened or renewed. */
     default void used(ClientRecord<R> session) {}
 
-    /** An answer will be kept; it has no value yet. */
+    /** Called when a result is added to a session's cache, before the command runs and sets its value. */
     default void kept(ClientRecord<R> session, KeptAnswer<R> answer) {}
 
-    /** An answer is kept no more. */
+    /** Called when a cached result is discarded. */
     default void forgotten(long session, long sequence) {}
 
-    /** A session is over. */
+    /** Called when a session is closed, expires or is evicted. */
     default void ended(long session) {}
 
-    /** Time has passed. */
+    /** Called when a leader's clock reading has been applied. */
     default void time(LogTime time) {}
 }

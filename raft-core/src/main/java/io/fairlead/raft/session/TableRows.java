@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of sessions as rows in a state machine that keeps it: collects what has changed since it was written last,
- * and reads all of it again. Row 0 of session 0 is the time, row 0 of any other session is the session itself, and the
- * others are its answers, by sequence number.
+ * Stores the session table as rows in a persistent state machine: collects the changes since the last write, and loads
+ * the table again. Row 0 of session 0 holds the log time. Row 0 of any other session holds its metadata, and its other
+ * rows hold cached results by sequence number.
  *
  * <p><b>Threads:</b> the applier.
  */
@@ -55,7 +55,7 @@ final class TableRows<R> implements TableJournal<R> {
         changed.put(new Key(0, 0), () -> TableFormat.bytes(out -> format.writeTime(time, out)));
     }
 
-    /** Tells what has changed since this was called last; all answers have their values by now. */
+    /** Writes the rows that have changed since the previous call. All cached results must have their values. */
     void writeTo(Rows rows) {
         changed.forEach((key, row) -> {
             if (row == null) {
@@ -67,7 +67,7 @@ final class TableRows<R> implements TableJournal<R> {
         changed.clear();
     }
 
-    /** Makes {@code table} what the state machine has kept. */
+    /** Replaces the contents of {@code table} with the rows that the state machine has stored. */
     void read(KeepsSessions<R> stateMachine, SessionTable<R> table) throws IOException {
         changed.clear();
         table.clear();

@@ -35,7 +35,7 @@ class ApplierTest {
     private ValueList machine = new ValueList(ValueList.Saved.NOTHING);
     private Applier<Long> applier = newApplier();
 
-    /** The entries are replayed from the beginning, even if the state machine already has some. */
+    /** Creates an applier that replays the log from its start, even if the state machine has applied some entries. */
     private Applier<Long> newApplier() {
         long applied = machine.durableIndex();
         return new Applier<>(
@@ -61,7 +61,7 @@ class ApplierTest {
         applier = newApplier();
     }
 
-    /** The value of an entry is its index. */
+    /** Returns command entries whose values equal their indexes. */
     private static List<Entry> entries(long from, long to) {
         return LongStream.rangeClosed(from, to)
                 .mapToObj(index -> Entry.proposal(EntryKind.COMMAND, 0, 0, TestCluster.add(index))

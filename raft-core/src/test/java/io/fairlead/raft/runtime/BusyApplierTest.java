@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who waits while the leader's apply thread is busy, and who does not. */
+/** Checks which requests wait while the leader's apply thread is blocked. */
 class BusyApplierTest {
     private final TestCluster cluster = TestCluster.started(
             3, TestCluster.quickConfig().electionTimeout(Duration.ofSeconds(2)).build());
@@ -46,7 +46,8 @@ class BusyApplierTest {
     @Test
     void a_barrier_for_an_executor_does_not_wait_if_all_is_applied() {
         CompletableFuture<Boolean> asked = new CompletableFuture<>();
-        own.execute(asked::join); // or the answer might be there before anybody asks where it runs
+        // Block the executor, so that the barrier cannot complete before the callback is attached.
+        own.execute(asked::join);
 
         CompletionStage<String> thread = leader.readBarrier(Consistency.LINEARIZABLE, own)
                 .thenApply(index -> Thread.currentThread().getName());
@@ -64,7 +65,8 @@ class BusyApplierTest {
 
         CompletionStage<Long> sum =
                 leader.readBarrier(Consistency.LINEARIZABLE, own).thenApply(index -> counter.sum);
-        get(follower.readBarrier(Consistency.LINEARIZABLE)); // The leader has had a round since.
+        // These reads ensure that the leader has completed a ReadIndex round.
+        get(follower.readBarrier(Consistency.LINEARIZABLE));
         get(follower.readBarrier(Consistency.LINEARIZABLE));
         get(CompletableFuture.runAsync(() -> {}, own));
         free.complete(true);

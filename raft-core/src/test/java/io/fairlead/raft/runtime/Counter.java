@@ -11,18 +11,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Adds up what it is told, and remembers how often. */
+/** A test state machine that sums the numbers in its commands, and counts the commands. */
 final class Counter implements StateMachine<Long> {
     volatile long sum;
     volatile long count;
     volatile boolean fail;
-    /** What it says of itself. */
+    /** The value that {@link #neverWaits()} returns. */
     boolean neverWaits;
-    /** Bytes of ballast in each snapshot, to make it travel in several chunks. */
+    /** The number of padding bytes in each snapshot, to make a transfer take several chunks. */
     int ballast;
-    /** Lets a snapshot wait in the middle of being written until it is opened. */
+    /** Writing a snapshot blocks halfway until this latch is released. */
     volatile CountDownLatch gate = new CountDownLatch(0);
-    /** How many snapshots have begun to be written. */
+    /** The number of snapshots whose writing has started. */
     final AtomicInteger snapshotsBegun = new AtomicInteger();
 
     @Override
@@ -31,7 +31,7 @@ final class Counter implements StateMachine<Long> {
             throw new IllegalStateException("asked to fail");
         }
         long added = command.payload().getLong();
-        long newSum = sum + added; // Only the applier writes; others only look.
+        long newSum = sum + added; // Only the applier writes these fields, so the update need not be atomic.
         long newCount = count + 1;
         sum = newSum;
         count = newCount;
@@ -62,7 +62,7 @@ final class Counter implements StateMachine<Long> {
     private void awaitOpen() throws IOException {
         try {
             if (!gate.await(60, TimeUnit.SECONDS)) {
-                throw new IOException("nobody has opened the gate");
+                throw new IOException("the snapshot latch was not released");
             }
         } catch (InterruptedException e) {
             throw new InterruptedIOException();

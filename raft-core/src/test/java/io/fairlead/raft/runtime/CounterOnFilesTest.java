@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole runtime on the real log and the real snapshot directory. */
+/** Tests the whole runtime with the log and the snapshots in real files. */
 @Timeout(180)
 class CounterOnFilesTest {
     private static final RaftConfig SMALL = TestCluster.quickConfig()
@@ -38,7 +38,8 @@ class CounterOnFilesTest {
         long expected = 0;
         for (int life = 0; life < 3; life++) {
             try (TestCluster cluster = TestCluster.started(3, SMALL, directory)) {
-                for (int round = 0; round < 4; round++) { // Or all of it may become one batch, in one segment.
+                // Write in rounds, because a single batch would fill only one segment.
+                for (int round = 0; round < 4; round++) {
                     List<CompletionStage<Long>> results = new ArrayList<>();
                     for (int i = 0; i < 500; i++) {
                         results.add(cluster.group(1 + i % 3).propose(add(1)));

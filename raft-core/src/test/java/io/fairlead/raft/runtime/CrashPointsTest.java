@@ -66,7 +66,7 @@ class CrashPointsTest {
                     .mapToObj(cluster.node(1)::propose)
                     .toList();
             cluster.settle();
-            cluster.node(1).restart(); // Otherwise, it would propose the commands again.
+            cluster.node(1).restart(); // Restart the old leader, so that it does not retry its proposals.
             long leader = cluster.replaceLeader().id;
             addLearner(cluster, 4);
             cluster.write(leader, 1, 20);
@@ -126,7 +126,10 @@ class CrashPointsTest {
         assertThat(writes).containsSubsequence("write standing", "sync", "delete standing");
     }
 
-    /** Returns the member's writes in the run without a crash. */
+    /**
+     * Runs the scenario once per disk write of the member, with a crash at that write. Returns the writes of the final
+     * run, which has no crash.
+     */
     private static List<String> crashAtEveryWrite(
             long member, Supplier<SteppedCluster> setUp, Consumer<SteppedCluster> scenario) {
         for (int point = 1; ; point++) {
@@ -176,7 +179,7 @@ class CrashPointsTest {
         assertThat(node.group().configuration()).isEqualTo(other.group().configuration());
     }
 
-    /** The member has on disk what it has told the other members. */
+    /** Checks that every term, vote and entry that the member acknowledged is on its disk. */
     private static void checkPromises(SteppedCluster cluster, SteppedNode node) {
         HardState hardState = node.syncedLog().recovered().hardState();
         for (RequestVoteReply vote : cluster.sent(RequestVoteReply.class, node.id)) {

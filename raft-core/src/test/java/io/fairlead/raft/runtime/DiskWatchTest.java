@@ -19,7 +19,7 @@ class DiskWatchTest {
         disk.onWritten(1, 1090);
         assertThat(disk.deadlineNanos()).isEqualTo(1100);
         disk.check(1100);
-        assertThat(disk.deadlineNanos()).as("the second has its own time").isEqualTo(1150);
+        assertThat(disk.deadlineNanos()).as("the deadline of the second write").isEqualTo(1150);
         disk.onWritten(2, 1140);
         disk.check(2000);
         assertThat(told).isEmpty();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an application finds that does something wrong, or something rare. */
+/** Tests how the library responds to misuse by an application, and to rare events such as a member's removal. */
 @Timeout(60)
 class EmbeddingTest {
     private static final SessionConfig<Long> SESSIONS = SessionConfig.of(ResultCodec.LONG);

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What {@link RaftListener} promises of the order of events; the simulator holds every run to it as well. */
+/** Tests the event order that {@link RaftListener} specifies. The simulator also checks it in every run. */
 class EventsTest {
     private final Events events = new Events(1, 2);
     private final Heard heard = new Heard();
@@ -75,7 +75,7 @@ class EventsTest {
         events.add(new RaftListener() {
             @Override
             public void onRoleChanged(Role role, long term, long leader, String why) {
-                throw new IllegalStateException("a listener's own affair");
+                throw new IllegalStateException("injected listener failure");
             }
         });
         events.add(heard);

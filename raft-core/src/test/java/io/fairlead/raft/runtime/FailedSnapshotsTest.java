@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to a snapshot whose state machine closes the stream or fails. */
+/** Tests snapshots whose state machine closes the stream or throws an exception. */
 class FailedSnapshotsTest {
     private volatile StateMachine.Snapshot snapshot = out -> {};
     private volatile ToLongFunction<Metric> gauges = metric -> -1;

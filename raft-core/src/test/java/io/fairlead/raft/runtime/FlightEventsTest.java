@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What stands in a recording of the JDK's flight recorder. */
+/** Tests the events that a group writes to JDK Flight Recorder. */
 @Timeout(60)
 class FlightEventsTest {
     private static final String PACKAGE = "io.fairlead.raft.";
@@ -40,7 +40,7 @@ class FlightEventsTest {
             }
             long first = cluster.leader();
             get(cluster.group(first)
-                    .propose(add(1))); // Where it is answered it is applied, so there is a state to keep.
+                    .propose(add(1))); // Apply a command on this member, so that it has state to snapshot.
             long firstTerm = cluster.group(first).status().term();
             long index = get(cluster.group(first).takeSnapshot());
             long heir = cluster.follower();

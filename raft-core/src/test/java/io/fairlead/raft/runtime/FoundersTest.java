@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who founds a group, when not everybody comes. */
+/** Tests when the initial membership of a group can still be changed by a restart. */
 @Timeout(60)
 class FoundersTest {
     @Test

@@ -17,10 +17,10 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a group tells those who use it. */
+/** Tests leader readiness, leader leases, retries and timeouts through a group's public API. */
 @Timeout(60)
 class GroupLifeTest {
-    /** Who is told that a member leads finds everything applied, the first entry of its term included. */
+    /** A listener that is notified of a ready leader must see all entries applied, up to the first of the new term. */
     @Test
     void b26_a_leader_is_announced_when_it_has_applied_the_first_entry_of_its_term() {
         try (TestCluster cluster =
@@ -67,7 +67,7 @@ class GroupLifeTest {
         }
     }
 
-    /** Connections break and come back: what the transport says it has never sent is proposed again, without any doubt. */
+    /** A proposal that the transport reports as never sent cannot have taken effect, so it is safe to retry. */
     @Test
     void a_command_that_never_left_is_proposed_again() {
         try (TestCluster cluster =
@@ -77,7 +77,7 @@ class GroupLifeTest {
             get(cluster.group(follower).propose(add(1)));
             cluster.network.mute(follower);
             CompletionStage<Long> answer = cluster.group(follower).propose(add(2));
-            // What is told comes back through the loop that sends it, so this is behind the first attempt.
+            // explain() runs on the loop, so two calls ensure that the first attempt to send has been made.
             get(cluster.group(follower).explain());
             get(cluster.group(follower).explain());
             cluster.network.heal(follower);

@@ -16,18 +16,17 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Groups that come and go leave nothing behind in the process that hosts them. */
+/** Checks that opening and closing many groups leaks neither threads nor memory. */
 @Timeout(240)
 class GroupTurnoverTest {
     private static final int BATCHES = 20;
     private static final int GROUPS_PER_BATCH = 500;
 
-    /** Tells our threads from those that other tests in this process leave behind. */
+    /** This name prefix distinguishes the test's threads from those of other tests in the same JVM. */
     private static final String THREADS = "turnover-";
 
     private final List<WeakReference<Counter>> machines = new ArrayList<>();
 
-    /** 10,000 groups are opened, written to and closed. */
     @Test
     void b168_of_ten_thousand_groups_that_came_and_went_no_thread_and_no_object_is_left() {
         try (RaftNode node = RaftNode.builder()
@@ -64,7 +63,7 @@ class GroupTurnoverTest {
         groups.forEach(group -> group.close(Duration.ofSeconds(30)));
     }
 
-    /** The garbage collector is the leak detector: what nobody can reach any more goes. */
+    /** Waits until all state machines are garbage collected, which proves that nothing references them. */
     private void awaitAllCollected() {
         while (machines.stream().anyMatch(machine -> machine.get() != null)) {
             System.gc();

@@ -18,7 +18,7 @@ class InboxTest {
     private static final LoopTask REPORT = now -> {};
 
     private final VirtualWorker worker = new VirtualWorker();
-    /** How much the loop took at once. */
+    /** The number of inputs in each step of the loop. */
     private final List<Integer> steps = new ArrayList<>();
 
     private final Inbox inbox = new Inbox(1, 1, worker, inputs -> steps.add(inputs.size()));
@@ -104,7 +104,7 @@ class InboxTest {
         assertThat(steps).containsExactly(3);
         inbox.offerApplied(REPORT);
         worker.pass(1);
-        assertThat(steps).as("nobody has proposed since").containsExactly(3);
+        assertThat(steps).as("no wake-up without new proposals").containsExactly(3);
     }
 
     @Test

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Timeout;
 class InlineSyncPolicyTest {
     private static final String LOOP = "raft-loop";
     private static final String WRITER = "raft-log";
-    /** So that a busy machine does not make a disk in memory a slow one. */
+    /** With this election timeout, the paced clock cannot advance enough during a sync to make the disk seem slow. */
     private static final RaftConfig PATIENT =
             TestCluster.quickConfig().electionTimeout(Duration.ofSeconds(2)).build();
 
     private final MemoryNetwork network = new MemoryNetwork();
     private final List<RaftNode> nodes = new ArrayList<>();
 
-    /** A member whose disk takes as long as it is told, and which knows where it was written. */
+    /** A member's clock and stores, which simulate a given sync duration and record the thread of each sync. */
     private static final class WatchedMember implements Clock {
         private final MemoryStores stores = new MemoryStores();
         private final AtomicLong jumps = new AtomicLong();
@@ -82,7 +82,7 @@ class InlineSyncPolicyTest {
         nodes.forEach(RaftNode::close);
     }
 
-    /** Writes one after the other until the last one was synced there. */
+    /** Proposes commands one at a time until a sync runs on the given thread. */
     private static void writeUntil(RaftGroup<Long> group, WatchedMember member, String thread) {
         do {
             get(group.propose(add(1)));
@@ -99,11 +99,11 @@ class InlineSyncPolicyTest {
         member.syncNanos = PATIENT.electionTimeout().toNanos();
         get(group.propose(add(1)));
         assertThat(member.syncedOn)
-                .as("the loop finds out what the disk has come to")
+                .as("thread of the first slow sync")
                 .isEqualTo(LOOP);
         for (int i = 0; i < 10; i++) {
             get(group.propose(add(1)));
-            assertThat(member.syncedOn).as("and leaves it to the writer").isEqualTo(WRITER);
+            assertThat(member.syncedOn).as("thread of later syncs").isEqualTo(WRITER);
         }
 
         member.syncNanos = 0;
@@ -170,7 +170,7 @@ class InlineSyncPolicyTest {
 
     private static InlineSyncPolicy quick(AtomicBoolean somebodyWaits) {
         InlineSyncPolicy waits = new InlineSyncPolicy(somebodyWaits, 150_000_000);
-        assertThat(waits.begin(batch(null))).as("before anything is known").isFalse();
+        assertThat(waits.begin(batch(null))).as("before any sync is measured").isFalse();
         for (int i = 0; i < 20; i++) {
             waits.onSynced(100_000, false);
         }

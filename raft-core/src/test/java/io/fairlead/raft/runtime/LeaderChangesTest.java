@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Proposals are given again while leaders change, and yet none is applied twice or lost. */
+/** Checks that retrying proposals across leader changes neither duplicates nor loses them. */
 @Timeout(180)
 class LeaderChangesTest {
     private static final int CLIENTS = 24;
@@ -28,7 +28,7 @@ class LeaderChangesTest {
     private final AtomicLong refused = new AtomicLong();
     private final CountDownLatch ended = new CountDownLatch(CLIENTS);
 
-    /** Proposes again and again, at one member. */
+    /** A client that proposes one command after another through the same member. */
     private final class Client implements ProposalCallback<Long> {
         private final RaftGroup<Long> group;
 
@@ -70,13 +70,15 @@ class LeaderChangesTest {
                 long term = cluster.group(leader).status().term();
                 long before = applied.get();
                 if (change % 2 == 1) {
-                    // It does not matter how this ends: if nobody else leads by then, isolation sees to it.
+                    // The transfer may fail. In that case, isolating the leader below forces the change.
                     boolean ended =
                             get(cluster.group(leader).transferLeadership(0).handle((done, failure) -> true));
                     assertThat(ended).isTrue();
                 }
                 if (cluster.leader()
-                        == leader) { // A follower that is cut off would lose what it forwards without a trace.
+                        // Isolate only a leader: an isolated follower would lose its forwarded proposals without
+                        // noticing.
+                        == leader) {
                     cluster.network.isolate(leader);
                     cluster.leaderAfter(term);
                     cluster.network.heal(leader);
@@ -91,13 +93,13 @@ class LeaderChangesTest {
                 assertThat(count).isBetween(applied.get(), applied.get() + unknown.get());
             }
             assertThat(refused.get())
-                    .as("proposals that the members could have held")
+                    .as("proposals that were rejected instead of retried")
                     .isZero();
             assertThat(unknown.get()).as("proposals of unknown outcome").isZero();
         }
     }
 
-    /** A command that somebody has given up. */
+    /** A proposal callback that the test can cancel. It completes with the proposal's failure. */
     private static final class GivenUp extends CompletableFuture<RaftException> implements ProposalCallback<Long> {
         private volatile boolean hasGivenUp;
 

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What members ask their leader beside the log. */
+/** Tests {@code askLeader} requests, which go to the leader without passing through the log. */
 @Timeout(120)
 class LeaderRequestsTest {
     private static final RaftConfig CONFIG = TestCluster.quickConfig().build();
@@ -39,7 +39,7 @@ class LeaderRequestsTest {
         return new CompletableFuture<>();
     }
 
-    /** Every member answers with its name, as soon as it knows that it still leads. */
+    /** Registers a handler on every member that passes a read barrier and then responds with the member's ID. */
     private static void answerAll(TestCluster cluster) {
         cluster.running.forEach((id, each) -> each.group().answerAsLeader(question -> {
             String asked = text(question);
@@ -47,7 +47,7 @@ class LeaderRequestsTest {
         }));
     }
 
-    /** Waits until {@code member} knows who leads. */
+    /** Waits until {@code member} knows the current leader, and returns its group. */
     private static RaftGroup<Long> informed(TestCluster cluster, long member) {
         long leader = cluster.leader();
         cluster.await(() -> cluster.group(member).status().leader() == leader);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A thousand groups share a few threads, and when nothing happens in them they share one sign of life. */
+/** Checks that 1,000 groups share a few threads, and send only one heartbeat per node while they are idle. */
 @Timeout(240)
 class ManyGroupsTest {
     private static final int GROUPS = 1000;
@@ -26,7 +26,7 @@ class ManyGroupsTest {
     private static final int THREADS_PER_NODE = 9;
     private static final int PAIRS = MEMBERS * (MEMBERS - 1);
 
-    /** Tells our threads from those that other tests in this process leave behind. */
+    /** This name prefix distinguishes the test's threads from those of other tests in the same JVM. */
     private static final String THREADS = "many-groups-";
 
     private final MemoryNetwork network = new MemoryNetwork();
@@ -75,7 +75,7 @@ class ManyGroupsTest {
         node.start();
     }
 
-    /** One proposal in each group, all through one node. */
+    /** Increments the counter of every group through one node, and returns the new values. */
     private List<Long> sums(int node) {
         List<CompletionStage<Long>> results = new ArrayList<>();
         groups.get(node).forEach(group -> results.add(group.propose(add(1))));
@@ -84,7 +84,7 @@ class ManyGroupsTest {
         return sums;
     }
 
-    /** Waits until each node has told each other a few times that it is there, and no group has said anything. */
+    /** Waits until only node heartbeats, and no group messages, have been sent for 5 heartbeat intervals. */
     private void awaitRest() {
         long frames = -1;
         long signs = 0;

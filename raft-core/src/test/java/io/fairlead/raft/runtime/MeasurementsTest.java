@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a group's user finds in the metrics library of their choice. */
+/** Tests the counters, gauges and distributions that a group reports to a metrics library. */
 @Timeout(60)
 class MeasurementsTest {
     private static final class Collected implements Metrics {
@@ -125,7 +125,7 @@ class MeasurementsTest {
                 });
             }
             long begun = System.nanoTime();
-            do { // On a follower, too: whoever proposes is timed.
+            do { // Use two members, so that at least one of them is a follower.
                 get(cluster.group(1).propose(add(1)));
                 get(cluster.group(2).propose(add(1)));
             } while (timed.size() < 2);
@@ -149,7 +149,7 @@ class MeasurementsTest {
                 3, TestCluster.quickConfig().maxPendingProposals(1).build());
         cluster.metrics = collected;
         try (cluster) {
-            cluster.start(1); // Alone, it cannot commit anything: what is proposed waits.
+            cluster.start(1); // One member of three cannot commit, so the first proposal stays pending.
             cluster.group(1).propose(add(1));
             for (int i = 0; i < 10; i++) {
                 assertThat(cluster.group(1).propose(add(1)))

@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Files in memory that outlive the node that wrote them. <b>Threads:</b> any. */
+/** An in-memory disk whose files survive a restart of the node. <b>Threads:</b> any. */
 final class MemoryDisk implements Disk {
     private final TreeMap<String, File> files = new TreeMap<>();
 
-    /** How often a directory was synced. */
+    /** The number of directory syncs so far. */
     int directorySyncs;
 
     private static final class File implements DiskFile {

@@ -20,12 +20,12 @@ final class MemoryNetwork {
     private final LongAdder signsOfLife = new LongAdder();
     private final LongAdder framesOfGroups = new LongAdder();
 
-    /** A member's door to the network; another one replaces it. */
+    /** Returns a new transport for a member. When started, it replaces the member's previous one. */
     Transport transport(long memberId) {
         return new Port(memberId);
     }
 
-    /** Cuts a member off, both ways. */
+    /** Drops all messages to and from a member. */
     void isolate(long memberId) {
         isolated.add(memberId);
     }
@@ -35,17 +35,17 @@ final class MemoryNetwork {
         mute.remove(memberId);
     }
 
-    /** Sends nothing that a member says, and tells it so. */
+    /** Makes all sends of a member fail, and reports each message to the member as not sent. */
     void mute(long memberId) {
         mute.add(memberId);
     }
 
-    /** Frames that say nothing but that a node is there. */
+    /** Returns the number of frames that contained only a node heartbeat. */
     long signsOfLife() {
         return signsOfLife.sum();
     }
 
-    /** All other frames. */
+    /** Returns the number of frames that contained messages of groups. */
     long framesOfGroups() {
         return framesOfGroups.sum();
     }
@@ -101,7 +101,7 @@ final class MemoryNetwork {
         }
     }
 
-    /** Proposals are stamped by the leader, in place, so sender and receiver must not share them. */
+    /** Copies forwarded proposals, because the leader sets their term and index in place. */
     private static RaftMessage copied(RaftMessage message) {
         if (!(message instanceof ForwardProposals forward)) {
             return message;

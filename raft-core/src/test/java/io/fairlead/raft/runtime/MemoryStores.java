@@ -25,12 +25,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Logs and snapshots in memory that outlive the node that wrote them. <b>Threads:</b> any. */
+/** In-memory logs and snapshots that survive a restart of the node. <b>Threads:</b> any. */
 final class MemoryStores implements Stores {
     private final Map<String, Log> logs = new ConcurrentHashMap<>();
     private final Map<String, Snapshots> snapshots = new ConcurrentHashMap<>();
     volatile boolean failSyncs;
-    /** Runs where the log is synced, after that. */
+    /** Runs after each log sync, on the thread that synced. */
     volatile Runnable synced = () -> {};
 
     @Override
@@ -81,7 +81,7 @@ final class MemoryStores implements Stores {
             for (Entry entry : write.entries()) {
                 long expected = beforeFirst.index() + entries.size() + 1;
                 if (entry.index() != expected) {
-                    throw new IllegalStateException(entry + " where " + expected + " should stand");
+                    throw new IllegalStateException(entry + " was appended, but the next index is " + expected);
                 }
                 entries.add(entry);
             }
@@ -144,7 +144,7 @@ final class MemoryStores implements Stores {
 
         private synchronized void publish(SnapshotMeta meta, byte[] bytes) throws IOException {
             if (bytes.length != meta.sizeBytes() || crc(bytes) != meta.crc32c()) {
-                throw new IOException("damaged snapshot");
+                throw new IOException("corrupt snapshot");
             }
             published.put(meta.id(), bytes);
             latest = meta;

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A member takes snapshots of its own while it is given a newer one: tidying up behind the first must leave the second. */
+/** Checks that deleting old snapshots never removes a newer one that was received from a peer in the meantime. */
 class ObsoleteSnapshotsTest {
     private final SnapshotStore store = new MemoryStores().openSnapshots(new MemoryDisk(), "snapshot");
     private final VirtualWorker slowWriter = new VirtualWorker();

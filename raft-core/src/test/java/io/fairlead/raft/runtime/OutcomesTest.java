@@ -16,7 +16,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What proposals are told when they are not applied: rules. */
+/**
+ * Tests the outcomes that are reported for proposals that were not applied (rules X-1 to X-3 in
+ * docs/internals/raft.md).
+ */
 class OutcomesTest {
     private static final long SOURCE = 9;
     private static final long LEADER = 2;
@@ -24,7 +27,7 @@ class OutcomesTest {
     private final PendingProposals<String> pending = new PendingProposals<>(100, 1 << 20);
     private final Proposals<String> proposals = new Proposals<>(1, SOURCE, pending, new AtOnce(), 1);
 
-    /** Runs what it is given. */
+    /** A worker that runs each task immediately on the calling thread. */
     private static final class AtOnce implements Worker {
         @Override
         public void execute(Runnable task) {
@@ -45,7 +48,7 @@ class OutcomesTest {
         public void close() {}
     }
 
-    /** Remembers what it is told. */
+    /** A proposal callback that records its failure. */
     private static final class Caller implements ProposalCallback<String> {
         private @Nullable RaftException failure;
 
@@ -56,7 +59,7 @@ class OutcomesTest {
 
         @Override
         public void onFailed(RaftException why) {
-            assertThat(failure).as("told before").isNull();
+            assertThat(failure).as("an earlier failure of the same proposal").isNull();
             failure = why;
         }
     }
@@ -68,7 +71,7 @@ class OutcomesTest {
         return proposal;
     }
 
-    /** A proposal that was given to the leader of {@code term}, and of which nothing was heard since. */
+    /** Creates a proposal that was submitted to the leader of {@code term} and has no outcome yet. */
     private Proposal<String> underWay(Caller caller, long term, long submission) {
         Proposal<String> proposal = proposal(caller, 1_000);
         proposal.used = true;

@@ -111,7 +111,7 @@ class PendingProposalsTest {
 
     @Test
     void of_two_threads_that_remove_a_proposal_one_gets_it() throws InterruptedException {
-        int proposals = 5000; // Most of which find their place taken.
+        int proposals = 5000; // There are fewer slots than this, so most proposals go to the overflow map.
         for (int i = 0; i < proposals; i++) {
             added(i * 3L);
         }

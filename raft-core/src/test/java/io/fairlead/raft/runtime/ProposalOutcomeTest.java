@@ -55,7 +55,8 @@ class ProposalOutcomeTest {
     void follower_whose_sync_fails_acknowledges_nothing_and_stops() {
         cluster.isolate(3);
         follower.failingWrites = write -> {
-            follower.failingWrites = later -> false; // A second sync would succeed, but proves nothing.
+            // Fail only one sync. The follower must not trust a second one that succeeds.
+            follower.failingWrites = later -> false;
             return true;
         };
         follower.writes.clear();
@@ -314,7 +315,7 @@ class ProposalOutcomeTest {
         assertAllHave(1L, 2L);
     }
 
-    /** If the rejection applied to the second copy, a third one would be sent and the command applied twice. */
+    /** If the first attempt's rejection were matched to the retry, another retry would apply the command twice. */
     @Test
     void late_rejection_of_an_earlier_copy_does_not_cause_another_retry() {
         cluster.drop(message -> message instanceof ForwardProposals && message.to() == 1);

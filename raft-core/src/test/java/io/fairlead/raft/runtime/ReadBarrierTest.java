@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Reads through complete nodes, while messages and workers are held back. */
+/** Tests reads on complete nodes while messages are delayed and workers are paused. */
 class ReadBarrierTest {
     private final SteppedCluster cluster = SteppedCluster.ofThree();
     private final SteppedNode leader = cluster.node(1);

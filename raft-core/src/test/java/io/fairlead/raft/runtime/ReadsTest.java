@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The reads of a member that has no leader. */
+/** Tests pending reads on a member that knows no leader. */
 class ReadsTest {
     private static final long TIMEOUT = 1_000;
 
@@ -41,7 +41,7 @@ class ReadsTest {
             0,
             new NoOutbox());
 
-    /** Otherwise a member that is cut off would use more memory with every read. */
+    /** Expired reads must be dropped, or an isolated member's memory use would grow with every read. */
     @Test
     void read_that_timed_out_is_not_kept_for_the_next_leader() {
         ReadFuture read = new ReadFuture(false, () -> {});

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a member starts with when its log, snapshot and state machine do not end at the same entry. */
+/** Tests the startup of a member whose log, snapshot and state machine end at different entries. */
 class RecoveryTest {
     private final SteppedCluster cluster = new SteppedCluster(3, settings -> settings);
     private final SteppedNode node = cluster.node(2);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a removed member does with requests, and when the others forget its address. */
+/** Tests how a removed member handles requests, and when the other members drop its address. */
 class RemovedMemberTest {
     private static final Duration LINGER = Duration.ofSeconds(10);
 

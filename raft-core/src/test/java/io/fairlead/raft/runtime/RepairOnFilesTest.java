@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member does with files that are damaged or gone. */
+/** Tests how a member recovers from corrupt or missing files. */
 @Timeout(180)
 @Tag("extended")
 class RepairOnFilesTest {
@@ -60,7 +60,7 @@ class RepairOnFilesTest {
         }
     }
 
-    /** Snapshots are all that a state machine in memory has of what is no longer in the log. */
+    /** For an in-memory state machine, the snapshot is the only local copy of the compacted entries' effects. */
     @Test
     void state_that_is_gone_is_given_back_by_the_peers() throws IOException {
         RaftConfig compacting = TestCluster.quickConfig()
@@ -124,7 +124,10 @@ class RepairOnFilesTest {
         }
     }
 
-    /** Seed 2000255: nothing but its log tells such a member that it is not alone any more. */
+    /**
+     * A member that bootstrapped alone must remember the later voters even if it loses its log (simulation seed
+     * 2000255).
+     */
     @Test
     void the_log_of_a_member_that_founded_its_group_alone_is_refilled_by_those_who_joined() throws IOException {
         try (TestCluster cluster = new TestCluster(3, SMALL, directory)) {
@@ -176,7 +179,9 @@ class RepairOnFilesTest {
         return cluster;
     }
 
-    /** Not all in one batch: damage is seen if something was written behind it. */
+    /**
+     * Proposes commands in several batches, because corruption differs from a torn write only if later writes follow.
+     */
     private static void addAll(TestCluster cluster, int count) {
         long member = cluster.running.keySet().iterator().next();
         for (int i = 1; i <= count; i++) {
@@ -200,7 +205,8 @@ class RepairOnFilesTest {
         TestCluster.Running again = cluster.start(2);
         assertThat(again.group().status().standing()).isEqualTo(Standing.WHOLE);
         assertThat(get(again.group().propose(add(1)))).isEqualTo(expected + 1);
-        cluster.stop(cluster.running.keySet().iterator().next()); // Its vote and its word count again.
+        // With another member stopped, the quorum depends on the repaired member.
+        cluster.stop(cluster.running.keySet().iterator().next());
         assertThat(get(again.group().propose(add(1)))).isEqualTo(expected + 2);
     }
 

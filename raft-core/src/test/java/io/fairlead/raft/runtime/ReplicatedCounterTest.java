@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The whole runtime, with real threads, on a network and disks in memory. */
+/** Tests the whole runtime with real threads, an in-memory network and in-memory disks. */
 @Timeout(120)
 class ReplicatedCounterTest {
     private static final RaftConfig CONFIG = TestCluster.quickConfig().build();

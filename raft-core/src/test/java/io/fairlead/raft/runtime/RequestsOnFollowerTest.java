@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** A request that only the leader can serve tells its caller where to go. */
+/** Checks that a follower names the leader when it rejects a request that only the leader can serve. */
 class RequestsOnFollowerTest {
     @Test
     void membership_changes_and_transfers_on_a_follower_name_the_leader() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.raft.runtime.Retention.Extent;
 import org.junit.jupiter.api.Test;
 
-/** What of a log may go, by count, bytes, what is durable, and what followers need. */
+/** Tests how the entry limit, the byte limit, the durable index and lagging followers restrict log compaction. */
 class RetentionTest {
     private final Retention retention = new Retention(1000, 1 << 20);
     private final Extent small = new Extent(1, 100_000, 100_000 * 100);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Sessions on nodes with real threads. */
+/** Tests client sessions on a cluster with real threads. */
 @Timeout(120)
 class SessionsOnClusterTest {
     private static final SessionConfig<Long> SESSIONS =

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** When snapshots are taken, and what they contain. */
+/** Tests when snapshots are taken, and which entries they include. */
 class SnapshotRequestTest {
     private static final int EVERY = 20;
 

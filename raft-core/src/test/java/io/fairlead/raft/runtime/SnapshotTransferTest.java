@@ -24,7 +24,9 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots on their way from one member to another, on virtual time and real directories in memory. */
+/**
+ * Tests snapshot transfers between two members, in virtual time and with the real snapshot store on in-memory disks.
+ */
 class SnapshotTransferTest {
     private static final long GROUP = 1;
     private static final long SENDER = 1;
@@ -45,7 +47,7 @@ class SnapshotTransferTest {
     private SnapshotFetcher fetcher;
     private SnapshotStore receivedStore;
 
-    /** Carries messages with a delay, and counts. */
+    /** A transport that simulates latency and limited bandwidth, and counts the transferred bytes. */
     private final class Wire implements Transport {
         long delayNanos = TimeUnit.MILLISECONDS.toNanos(1);
         long bytesPerSecond = UNLIMITED;
@@ -172,7 +174,7 @@ class SnapshotTransferTest {
         assertThat(receiverDisk.list("snapshot")).hasSize(2).noneMatch(name -> name.endsWith(".part"));
     }
 
-    /** The line breaks when nine tenths have been carried. */
+    /** Starts a transfer, and breaks the connection after 90% of the snapshot has been sent. */
     private void fetchNineTenths() {
         wire.stopsAfterBytes = BYTES / 10 * 9;
         offer();
@@ -210,7 +212,7 @@ class SnapshotTransferTest {
     void after_a_long_break_and_a_new_offer_only_the_rest_is_fetched() throws IOException {
         fetchNineTenths();
         worker.pass(3600 * SECOND);
-        assertThat(failed).as("nobody waits for ever").containsExactly(snapshot);
+        assertThat(failed).as("aborted transfers").containsExactly(snapshot);
         failed.clear();
         wire.mend();
         offer();
@@ -257,7 +259,7 @@ class SnapshotTransferTest {
         long[] count = {0};
         wire.onChunk = chunk -> ++count[0] % 7 == 0 ? damaged(chunk) : chunk;
         offer();
-        worker.pass(3 * ELECTION_TIMEOUT); // Less than a silence.
+        worker.pass(3 * ELECTION_TIMEOUT); // This is shorter than the chunk timeout.
         isHereWhole();
         assertThat(wire.carriedBytes).isGreaterThan(BYTES);
     }
@@ -310,11 +312,11 @@ class SnapshotTransferTest {
 
     @Test
     void however_long_it_takes_a_transfer_that_moves_is_never_given_up() throws IOException {
-        wire.bytesPerSecond = 10_000; // A chunk of the usual size takes 26 s, and a silence is 0.6 s.
+        wire.bytesPerSecond = 10_000; // A full-size chunk takes 26 s at this rate, and the chunk timeout is 0.6 s.
         offer();
         worker.pass(2 * BYTES / wire.bytesPerSecond * SECOND);
         isHereWhole();
-        assertThat(wire.carriedBytes).as("little is sent twice").isLessThan(BYTES * 11L / 10);
+        assertThat(wire.carriedBytes).as("bytes sent, including retries").isLessThan(BYTES * 11L / 10);
     }
 
     @Test
@@ -378,7 +380,7 @@ class SnapshotTransferTest {
                 taken.stream().write(new byte[1 << 20]);
             }
             assertThat(senderDisk.list("snapshot")).hasSize(2);
-            SnapshotStore.Draft left = store.create(draft); // And here the process dies.
+            SnapshotStore.Draft left = store.create(draft); // The draft is never closed, which simulates a crash.
             left.stream().write(new byte[1 << 20]);
             assertThat(senderDisk.list("snapshot")).hasSize(3);
         }

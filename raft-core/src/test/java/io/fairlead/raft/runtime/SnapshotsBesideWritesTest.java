@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Snapshots are taken beside the writes, however long that takes. */
+/** Checks that a slow snapshot does not block writes. */
 @Timeout(120)
 class SnapshotsBesideWritesTest {
     private static final RaftConfig EVERY_50 = TestCluster.quickConfig()
@@ -32,7 +32,7 @@ class SnapshotsBesideWritesTest {
             }
             assertThat(counter.snapshotsBegun).as("one at a time").hasValue(1);
             assertThat(cluster.group(1).status().firstIndex())
-                    .as("nothing is given up before the snapshot is there")
+                    .as("the log is not compacted before the snapshot is written")
                     .isEqualTo(1);
             gate.countDown();
             cluster.await(() -> cluster.group(1).status().firstIndex() > 350);

@@ -58,7 +58,8 @@ class StageTest {
         }
         go.countDown();
         handled.await();
-        assertThat(batches).hasSize(3); // A batch is bounded, so that other groups get their turn.
+        // The batch size is limited, so that other groups on the worker are not starved.
+        assertThat(batches).hasSize(3);
         assertThat(batches.stream().flatMap(List::stream)).containsExactlyElementsOf(expected);
     }
 
@@ -75,7 +76,7 @@ class StageTest {
         Worker other = ThreadWorker.start("other");
         Stage<Integer> stage = new Stage<>(worker, batch -> {
             if (!inTurn.compareAndSet(false, true)) {
-                wrong.add("two turns at once");
+                wrong.add("two batches overlap");
             }
             if (other.isCurrent()) {
                 here.incrementAndGet();
@@ -86,7 +87,8 @@ class StageTest {
         });
         for (int i = 0; i < count; i++) {
             stage.leave(i);
-            if (i % 2 == 0 && stage.scheduleOn(other, ended::incrementAndGet)) { // The first time nobody else is due.
+            // The first call always succeeds, because no batch is scheduled yet.
+            if (i % 2 == 0 && stage.scheduleOn(other, ended::incrementAndGet)) {
                 granted++;
             } else {
                 stage.schedule();
@@ -94,7 +96,7 @@ class StageTest {
         }
         handled.await();
         CountDownLatch behindAll = new CountDownLatch(1);
-        other.execute(behindAll::countDown); // Behind a turn that finds nothing any more.
+        other.execute(behindAll::countDown); // Wait for any remaining empty batch on the other worker.
         behindAll.await();
         other.close();
         assertThat(wrong).isEmpty();

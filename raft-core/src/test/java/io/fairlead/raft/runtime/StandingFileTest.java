@@ -37,7 +37,10 @@ class StandingFileTest {
         }
     }
 
-    /** Else a power loss takes away what this life has relied on, and with it that a vote may be forgotten. */
+    /**
+     * The previous process may have crashed before it synced the directory. Without a sync on reading, a power loss
+     * could remove the only record that this member may have lost a vote.
+     */
     @Test
     void what_an_earlier_life_could_not_make_durable_is_durable_once_it_was_read() throws IOException {
         file.write(Standing.IN_DOUBT, "its log is gone");

@@ -61,7 +61,7 @@ final class SteppedCluster {
         }
     }
 
-    /** Three running members, of which member 1 is the leader. */
+    /** Starts a cluster of three members, with member 1 as the leader. */
     static SteppedCluster ofThree() {
         return ofThree(settings -> settings);
     }
@@ -90,7 +90,7 @@ final class SteppedCluster {
         return List.copyOf(nodes.values());
     }
 
-    /** The running leader with the highest term, or 0. */
+    /** Returns the ID of the running leader with the highest term, or 0 if there is none. */
     long leader() {
         long leader = 0;
         long term = 0;
@@ -138,7 +138,6 @@ final class SteppedCluster {
         pass(config.heartbeatInterval()); // An idle loop reads the applier's report with the next heartbeat.
     }
 
-    // ---------------------------------------------------------------------------------------------- network
 
     Transport connect(long member) {
         return network.transport(member);
@@ -173,7 +172,7 @@ final class SteppedCluster {
         drop(message -> message.from() == member || message.to() == member);
     }
 
-    /** Removes all rules and delivers the held messages. */
+    /** Stops dropping and holding messages, and delivers the held ones. */
     void heal() {
         holds = message -> false;
         drops = message -> false;
@@ -188,9 +187,8 @@ final class SteppedCluster {
                 .toList();
     }
 
-    // ------------------------------------------------------------------------------------------------- time
 
-    /** Runs everything that is due now. */
+    /** Runs all tasks that are due, without advancing virtual time. */
     void settle() {
         time.pass(0);
     }

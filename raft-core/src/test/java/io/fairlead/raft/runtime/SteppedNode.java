@@ -56,7 +56,7 @@ final class SteppedNode {
     /** Whether the state machine keeps its state on disk. */
     boolean persistent;
 
-    /** What the log reports as corrupt until its repair ends. */
+    /** The corruption that the log reports until its repair ends, or null. */
     @Nullable Damage damage;
 
     private final SteppedCluster cluster;
@@ -109,12 +109,12 @@ final class SteppedNode {
         start();
     }
 
-    /** Crashes in place of the {@code count}th durable write from now; 0 cancels that. */
+    /** Makes the member crash instead of performing its {@code count}th next durable write. 0 disables the crash. */
     void crashAtWrite(int count) {
         writesUntilCrash = count;
     }
 
-    /** Makes a new member look like one that has taken part in the group. */
+    /** Deletes the new-member marker, so that the member appears to have participated in the group before. */
     void forgetStanding() throws IOException {
         new StandingFile(disk, DIRECTORY).delete();
     }
@@ -124,7 +124,7 @@ final class SteppedNode {
         logs = new MemoryStores();
     }
 
-    /** Loses the snapshots and the files of the state machine. */
+    /** Crashes the member, and deletes its snapshots and its state machine's persistent state. */
     void loseState() {
         crash();
         snapshots = new MemoryStores();
@@ -205,7 +205,7 @@ final class SteppedNode {
         return requireNonNull(run);
     }
 
-    /** One run of the process. Nothing that it does after its crash has an effect. */
+    /** One run of the member's process. After a crash, its writes and messages are discarded. */
     private final class Run implements Workers, Stores {
         private final ValueList machine = new ValueList(saved);
         private final Map<String, PausableWorker> workers = new TreeMap<>();
@@ -218,7 +218,9 @@ final class SteppedNode {
             machine.savesAlways = persistent;
         }
 
-        /** Returns whether the write takes place. */
+        /**
+         * Records a durable write, or injects a crash or error instead. Returns whether the write should be performed.
+         */
         private boolean write(String what) throws IOException {
             if (isAlive && writesUntilCrash > 0 && --writesUntilCrash == 0) {
                 crash();

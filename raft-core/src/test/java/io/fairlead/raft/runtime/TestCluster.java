@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes with real threads and a network, disks and stores in memory, each hosting a counter. */
+/** A test cluster whose members each run a counter, on real threads with an in-memory network and storage. */
 final class TestCluster implements AutoCloseable {
     static final long GROUP = 1;
 
@@ -47,7 +47,7 @@ final class TestCluster implements AutoCloseable {
         this(members, config, null);
     }
 
-    /** On real files below {@code directory}, unless it is null. */
+    /** Creates a cluster that stores its data in files below {@code directory}, or in memory if that is null. */
     TestCluster(int members, RaftConfig config, @Nullable Path directory) {
         this.config = config;
         this.directory = directory;
@@ -105,7 +105,7 @@ final class TestCluster implements AutoCloseable {
         return started;
     }
 
-    /** A node whose group cannot be opened is of no use, but has threads. */
+    /** Opens the group, and closes the node if that fails, so that its threads do not leak. */
     private static RaftGroup<Long> open(RaftNode node, Membership initial, Counter counter) {
         try {
             return node.openGroup(GROUP, initial, counter);
@@ -119,18 +119,18 @@ final class TestCluster implements AutoCloseable {
         return stores.computeIfAbsent(id, any -> new MemoryStores());
     }
 
-    /** Forgets all that a stopped member had on disk. */
+    /** Deletes all stored data of a stopped member. */
     void wipe(long id) {
         disks.remove(id);
         stores.remove(id);
     }
 
-    /** The member that leads now, as far as the members know: the one of the latest term. */
+    /** Waits for a leader and returns its ID. If several members claim to lead, the highest term wins. */
     long leader() {
         return leaderAfter(0);
     }
 
-    /** The member that leads in a term later than {@code term}. */
+    /** Waits for a leader in a term later than {@code term}, and returns its ID. */
     long leaderAfter(long term) {
         await(() -> leaderOf(term) != 0);
         return leaderOf(term);
@@ -149,7 +149,7 @@ final class TestCluster implements AutoCloseable {
         return leader;
     }
 
-    /** Asks the leader, whoever that is by then. */
+    /** Runs a request on the current leader, and retries it if the leader has changed. */
     <T> T atLeader(Function<RaftGroup<Long>, CompletionStage<T>> request) {
         while (true) {
             try {
@@ -162,7 +162,10 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** A leader needs only a majority to be elected, but refuses to remove a member while another has not responded. */
+    /**
+     * Waits until all followers have responded to the leader. An election needs only a majority, but the leader refuses
+     * to remove a member while another one has not responded.
+     */
     void awaitAllFollowers() {
         await(() -> {
             List<FollowerStatus> followers = atLeader(RaftGroup::followers);
@@ -179,12 +182,12 @@ final class TestCluster implements AutoCloseable {
         return requireNonNull(running.get(id)).counter();
     }
 
-    /** Stops a member with notice. */
+    /** Stops a member gracefully. */
     void stop(long id) {
         requireNonNull(running.remove(id)).node().close();
     }
 
-    /** A member that is running and is not the leader. */
+    /** Returns the ID of a running member that is not the leader. */
     long follower() {
         return running.keySet().stream()
                 .filter(id -> group(id).status().role() != Role.LEADER)
@@ -192,7 +195,7 @@ final class TestCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Looks until something that no event tells has come about. */
+    /** Polls until the condition is true. Fails after 60 s, or when the thread is interrupted. */
     void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {

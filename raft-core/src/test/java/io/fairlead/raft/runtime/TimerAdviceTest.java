@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** §5.6: the election timeout is an order of magnitude above the time that a round over all members takes. */
+/** Tests the warning about an election timeout that is less than 10 times the broadcast time (§5.6). */
 class TimerAdviceTest {
     private final AtomicBoolean said = new AtomicBoolean();
     private final TimerAdvice advice = new TimerAdvice(1, 1, RaftConfig.defaults(), said);

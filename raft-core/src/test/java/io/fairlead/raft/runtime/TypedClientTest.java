@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An application whose commands and answers are records. */
+/** Tests the typed client with an application whose commands and results are Java records. */
 @Timeout(60)
 class TypedClientTest {
     private record Deposit(String account, long cents) {
@@ -43,7 +43,7 @@ class TypedClientTest {
     }
 
     private record Balance(long cents) {
-        /** As JSON mappers have it: text there and back. */
+        /** A codec built from two byte array conversions, as an application would do with a JSON mapper. */
         static final Codec<Balance> CODEC = Codec.of(
                 balance -> Long.toString(balance.cents).getBytes(UTF_8),
                 bytes -> new Balance(Long.parseLong(new String(bytes, UTF_8))));

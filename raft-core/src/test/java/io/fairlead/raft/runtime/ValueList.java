@@ -50,7 +50,7 @@ final class ValueList implements StateMachine<Long> {
         return saved;
     }
 
-    /** Returns the value of the command. */
+    /** Appends the command's value to the list, and returns that value. */
     @Override
     public Long apply(Command command) {
         beforeApply.run();
@@ -98,7 +98,7 @@ final class ValueList implements StateMachine<Long> {
         isClosed = true;
     }
 
-    /** The values {@code from} to {@code to}. */
+    /** Returns the numbers from {@code from} to {@code to}, inclusive. */
     static List<Long> range(long from, long to) {
         return LongStream.rangeClosed(from, to).boxed().toList();
     }

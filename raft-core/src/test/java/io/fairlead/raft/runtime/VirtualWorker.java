@@ -5,7 +5,7 @@ import io.fairlead.raft.spi.Worker;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** A worker on virtual time, which passes only from one task to the next. */
+/** A worker and clock in virtual time, which advances only when the test requests it. */
 final class VirtualWorker implements Worker, Clock {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>(
             Comparator.comparingLong((Task task) -> task.at).thenComparingLong(task -> task.number));
@@ -52,7 +52,7 @@ final class VirtualWorker implements Worker, Clock {
         return scheduled;
     }
 
-    /** Lets time pass for so long. */
+    /** Advances virtual time by {@code nanos}, and runs the tasks that become due. */
     void pass(long nanos) {
         long end = now + nanos;
         while (!tasks.isEmpty() && tasks.peek().at <= end) {
@@ -70,7 +70,7 @@ final class VirtualWorker implements Worker, Clock {
         return true;
     }
 
-    /** Whatever waits is forgotten, as when a process ends. */
+    /** Discards all pending tasks, as a crash of the process would. */
     @Override
     public void close() {
         tasks.clear();

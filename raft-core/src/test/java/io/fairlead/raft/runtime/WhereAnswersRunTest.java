@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands are applied and answered on one thread, and who proposes while he is answered is answered in his turn. */
+/** Checks that proposal callbacks run on the thread that applies commands, and may propose further commands. */
 @Timeout(60)
 class WhereAnswersRunTest {
     private static final int AT_A_TIME = 150;

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Adds up what it is told and answers the sum, so that anything done twice shows. */
+/** A test state machine that returns the running sum of its commands, so that a duplicate execution is visible. */
 class Ledger implements StateMachine<Long> {
     long sum;
     int executed;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A ledger that survives crashes: on its "disk", another ledger, is the state after some batch, not always the last. */
+/** A ledger with a simulated disk. After a crash, it has the state and the session table of its last flush. */
 final class LedgerOnDisk extends Ledger implements KeepsSessions<Long> {
     private record Key(long session, long sequence) implements Comparable<Key> {
         @Override
@@ -21,7 +21,7 @@ final class LedgerOnDisk extends Ledger implements KeepsSessions<Long> {
         }
     }
 
-    /** What is in files, atomically. */
+    /** The state that survives a crash. Each flush replaces it atomically. */
     static final class Disk {
         private final TreeMap<Key, byte[]> rows = new TreeMap<>();
         private long sum;
@@ -32,7 +32,7 @@ final class LedgerOnDisk extends Ledger implements KeepsSessions<Long> {
     private final TreeMap<Key, byte[]> rows = new TreeMap<>();
     private long index;
 
-    /** Begins another life. */
+    /** Creates a ledger from the state on the disk, as after a restart. */
     LedgerOnDisk(Disk disk) {
         this.disk = disk;
         rows.putAll(disk.rows);

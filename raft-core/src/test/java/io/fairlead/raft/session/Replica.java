@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A state machine with sessions, and the log that it applies, one entry or batch at a time. */
+/** Applies requests to a state machine with sessions, and assigns their log indexes. */
 final class Replica {
     static final long TIMEOUT = 1_000;
 
@@ -73,7 +73,7 @@ final class Replica {
         return out.toByteArray();
     }
 
-    /** Another member, which starts from a snapshot of this one. */
+    /** Returns a new replica that is restored from a snapshot of this one. */
     Replica another() throws IOException {
         Replica other = new Replica(new Ledger());
         other.machine.restore(new ByteArrayInputStream(snapshot()), index);

@@ -28,17 +28,17 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A group of one member that leads, what becomes of each proposal as the test says, and time that the test moves. */
+/** A fake single-member group. The test scripts the outcome of each proposal, and controls the time. */
 final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
-    /** What becomes of a proposal. */
+    /** The scripted outcome of a proposal. */
     enum Fate {
         APPLIED,
-        /** Applied, but whoever proposed it is not told. */
+        /** The proposal is applied, but its caller gets an unknown outcome. */
         ANSWER_LOST,
-        /** Never applied, and nobody knows. */
+        /** The proposal is not applied, and its caller gets an unknown outcome. */
         LOST,
         REFUSED,
-        /** Nothing happens until the test says so. */
+        /** The proposal stays pending until the test releases it. */
         HELD
     }
 
@@ -59,7 +59,7 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
     private long index;
     private long sequence;
 
-    /** What the next proposals will meet; those behind them are applied. */
+    /** Sets the outcomes of the next proposals. Later proposals are applied normally. */
     void meets(Fate... next) {
         fates.addAll(List.of(next));
     }
@@ -91,12 +91,12 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         }
     }
 
-    /** Applies what was held longest. */
+    /** Applies the oldest held proposal. */
     void release() {
         apply(held.remove(), true);
     }
 
-    /** Lets time pass. */
+    /** Advances virtual time, and runs the timers that become due. */
     void pass(Duration time) {
         long end = nowNanos + time.toNanos();
         while (!timers.isEmpty() && timers.peek().atNanos() <= end) {
@@ -107,7 +107,7 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         nowNanos = end;
     }
 
-    /** The process stands still, and nothing runs. */
+    /** Simulates a process pause: advances the time without running any timer. */
     void standStill(Duration time) {
         nowNanos += time.toNanos();
     }
@@ -116,7 +116,6 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         return proposed.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    // ------------------------------------------------------------------------------------- worker and clock
 
     @Override
     public void execute(Runnable task) {
@@ -145,7 +144,6 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         return 0;
     }
 
-    // ------------------------------------------------------------------------------------------- the group
 
     @Override
     public Entry newProposal(ByteBuffer command) {

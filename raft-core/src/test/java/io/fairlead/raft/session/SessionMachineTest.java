@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Rules of docs/internals/raft.md, entry by entry. */
+/** Tests deduplication, expiry and limits in the session table (rules in docs/internals/raft.md). */
 class SessionMachineTest {
     private static final Answer<Long> EXPIRED = new Answer.Expired<>();
     private static final Answer<Long> DONE = new Answer.Done<>();
@@ -141,7 +141,7 @@ class SessionMachineTest {
         Replica other = replica.another();
         for (Replica each : List.of(replica, other)) {
             each.maxSessions = 2;
-            each.open(); // Ends the second session, which was used before the first.
+            each.open(); // This evicts the second session, which is the least recently used.
         }
         assertThat(replica.snapshot()).isEqualTo(other.snapshot());
         assertThat(other.apply(add(second, 2, 1))).isEqualTo(EXPIRED);
@@ -253,7 +253,7 @@ class SessionMachineTest {
         assertThat(replica.apply(add(session, 5, 2, 1))).isEqualTo(result(5));
     }
 
-    /** After a disaster the log goes on behind the survivor's last entry, and gives out the lost indexes again. */
+    /** Disaster recovery reuses the indexes of lost entries, so session IDs must not be derived from indexes. */
     @Test
     void x11_a_session_that_a_disaster_has_lost_is_nobody_else_s() throws IOException {
         Replica survivor = replica.another();
@@ -264,7 +264,7 @@ class SessionMachineTest {
         assertThat(survivor.apply(add(lost, 1, 700))).isEqualTo(new Answer.Expired<Long>());
     }
 
-    /** Logs of the first version hold entries that do not name the session. */
+    /** In logs of the first release, the entries that open a session contain no session ID. */
     @Test
     void a_session_that_was_opened_without_a_name_has_that_of_its_entry() {
         replica.apply(new Request.Plain(Ledger.add(1)));

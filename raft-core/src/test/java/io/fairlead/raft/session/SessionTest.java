@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** The client's side of exactly once: rules of docs/internals/raft.md. */
+/** Tests the client side of exactly-once commands (rules in docs/internals/raft.md). */
 class SessionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(24);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -170,7 +170,6 @@ class SessionTest {
         assertThat(result(first.propose(add(1)))).isEqualTo(2);
     }
 
-    // ------------------------------------------------------------------------------------ three outcomes
 
     @Test
     void x3_what_nobody_accepted_in_time_has_no_effect() {
@@ -252,7 +251,6 @@ class SessionTest {
                 .hasCauseInstanceOf(IllegalStateException.class);
     }
 
-    // --------------------------------------------------------------------------------- how sessions end
 
     @Test
     void x8_an_idle_session_is_kept_alive() {
@@ -325,7 +323,6 @@ class SessionTest {
         assertThat(failure(session.propose(add(1)))).isInstanceOf(SessionExpiredException.class);
     }
 
-    // ------------------------------------------------------------------------------------ going on elsewhere
 
     @Test
     void x12_a_session_goes_on_elsewhere_and_what_was_under_way_is_answered() {
@@ -376,7 +373,6 @@ class SessionTest {
         assertThat(raft.proposedOf(Request.KeepAlive.class)).hasSize(1);
     }
 
-    // -------------------------------------------------------------------------------------------------- the rest
 
     @Test
     void commands_without_a_session_are_proposed_once() {

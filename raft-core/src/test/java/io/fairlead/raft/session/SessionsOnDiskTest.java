@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule X-7 for state machines that keep themselves on disk: the table comes back with what it tells of, or not at all. */
+/**
+ * Checks that a persistent state machine recovers the session table together with the effects of the commands (rule X-7
+ * in docs/internals/raft.md).
+ */
 class SessionsOnDiskTest {
     private final LedgerOnDisk.Disk disk = new LedgerOnDisk.Disk();
 
@@ -64,7 +67,9 @@ class SessionsOnDiskTest {
         assertThat(other.apply(add(session, 1, 10))).isEqualTo(result(10));
     }
 
-    /** The same log, applied in memory and, over crashes, on disk: every answer is the same. */
+    /**
+     * Applies one random log to an in-memory replica and to a persistent one that crashes, and compares all results.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void x7_a_member_that_crashes_stays_like_one_that_does_not(long seed) {
