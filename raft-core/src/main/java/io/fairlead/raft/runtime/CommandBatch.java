@@ -218,8 +218,7 @@ final class CommandBatch<R> {
             }
         }
 
-        @SuppressWarnings({"unchecked", "NullAway"
-        }) // complete() stores only values of type R, which may be nullable.
+        @SuppressWarnings({"unchecked", "NullAway"}) // complete() stores only values of type R, which may be nullable.
         R get(int position) {
             return (R) results[position];
         }

@@ -198,7 +198,6 @@ final class Effects<R> implements Outbox, Applier.Reports {
         snapshots.begin(now);
     }
 
-
     @Override
     public void send(RaftMessage message) {
         if (HeartbeatBundle.takes(message)) {
@@ -373,7 +372,6 @@ final class Effects<R> implements Outbox, Applier.Reports {
     public void changeEnded(long changeId, Refusal refusal, String why) {
         changes.ended(changeId, refusal, why, server.leader());
     }
-
 
     @Override
     public void snapshotNeeded(long peer, long atLeast) {

@@ -155,7 +155,6 @@ public final class Group<R> implements RaftGroup<R> {
         return host.memberId();
     }
 
-
     @Override
     public CompletionStage<R> propose(ByteBuffer command) {
         ProposalFuture<R> future = new ProposalFuture<>(needsApplier);
@@ -234,7 +233,6 @@ public final class Group<R> implements RaftGroup<R> {
                 loop.isHalted() ? loop.whyHalted() : "group " + groupId() + " is about to stop on member " + memberId(),
                 Effect.NONE);
     }
-
 
     @Override
     public CompletionStage<Long> readBarrier(Consistency consistency) {
@@ -320,7 +318,6 @@ public final class Group<R> implements RaftGroup<R> {
         parts.workers().notifier().execute(() -> read.completeExceptionally(stale));
     }
 
-
     @Override
     public CompletionStage<ByteBuffer> askLeader(ByteBuffer question) {
         int length = question.remaining();
@@ -346,7 +343,6 @@ public final class Group<R> implements RaftGroup<R> {
     public void answerAsLeader(Function<ByteBuffer, CompletionStage<ByteBuffer>> answerer) {
         effects.questions().answerWith(answerer);
     }
-
 
     @Override
     public RaftStatus status() {
@@ -431,7 +427,6 @@ public final class Group<R> implements RaftGroup<R> {
             done.completeExceptionally(hasStopped());
         }
     }
-
 
     /** Starts to close the group without blocking. {@link #stopped()} completes when the group has stopped. */
     public void beginClose(Duration patience) {

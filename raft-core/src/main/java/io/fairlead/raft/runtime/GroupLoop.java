@@ -84,7 +84,6 @@ final class GroupLoop<R> {
                 Math.max(1_000_000, host.config().heartbeatInterval().toNanos() / 2);
     }
 
-
     /** Processes all inputs that were queued since the previous step. */
     @SuppressWarnings("CatchingUnchecked") // Any failure must stop this group, but not the shared worker.
     void step(List<Object> inputs) {
@@ -222,7 +221,6 @@ final class GroupLoop<R> {
         timer = null;
         inbox.stepNow();
     }
-
 
     /**
      * Starts a graceful shutdown. The loop stops when leadership has been transferred and no requests are pending, or

@@ -52,7 +52,6 @@ final class Inbox implements FailureHandler {
         this.stage = new Stage<>(loop, step);
     }
 
-
     /** Queues an incoming message. Returns false if the queue is full and the message was dropped. */
     boolean receive(RaftMessage message) {
         if (queuedMessages.incrementAndGet() > MAX_QUEUED_MESSAGES) {
@@ -102,7 +101,6 @@ final class Inbox implements FailureHandler {
         stage.offer(new Request(done, task));
     }
 
-
     /** Queues a task and wakes the loop. */
     void offer(LoopTask report) {
         stage.offer(report);
@@ -150,7 +148,6 @@ final class Inbox implements FailureHandler {
         }
         stage.offer(new End(cause));
     }
-
 
     /** Frees queue capacity for the messages that the loop has processed. */
     void onLookedAt(int messages) {

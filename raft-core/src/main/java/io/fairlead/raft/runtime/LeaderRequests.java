@@ -89,7 +89,6 @@ final class LeaderRequests {
         return asked.isEmpty() && answering.isEmpty();
     }
 
-
     /** Reserves memory for an outgoing request, or returns false at the limit. May be called from any thread. */
     boolean admits(int length) {
         int bytes = length + OVERHEAD_BYTES;
@@ -148,7 +147,6 @@ final class LeaderRequests {
             }
         }
     }
-
 
     /** Handles an {@code askLeader} request or response. Returns false for any other message. */
     boolean receive(RaftMessage message, boolean leads, long now) {
@@ -231,7 +229,6 @@ final class LeaderRequests {
             transport.send(groupId, message);
         }
     }
-
 
     /** Fails outgoing requests that have timed out, and discards incoming ones that have. */
     void expire(long now) {

@@ -88,7 +88,6 @@ public final class SessionGroup<R> implements RaftGroup<R> {
                 group.stopped().whenComplete((none, failure) -> waiting.keySet().forEach(this::attemptNow));
     }
 
-
     /**
      * Opens a session.
      *

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks which requests wait while the leader's apply thread is blocked. */
 class BusyApplierTest {
-    private final TestCluster cluster = TestCluster.started(
-            3, TestCluster.quickConfig().electionTimeout(Duration.ofSeconds(2)).build());
+    private final TestCluster cluster =
+            TestCluster.started(3, TestCluster.quickConfig().build());
     private final RaftGroup<Long> leader = cluster.group(cluster.leader());
     private final RaftGroup<Long> follower = cluster.group(cluster.follower());
     private final ExecutorService own = Executors.newSingleThreadExecutor(task -> new Thread(task, "own"));

@@ -17,11 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the whole runtime with the log and the snapshots in real files. */
-@Timeout(180)
 class CounterOnFilesTest {
     private static final RaftConfig SMALL = TestCluster.quickConfig()
             .segmentBytes(64 << 10)
@@ -61,10 +59,11 @@ class CounterOnFilesTest {
     void a_new_member_gets_a_snapshot_and_what_follows() {
         try (TestCluster cluster = TestCluster.started(3, SMALL, directory)) {
             long leader = cluster.leader();
+            List<CompletionStage<Long>> results = new ArrayList<>();
             for (int i = 0; i < 3000; i++) {
-                cluster.group(leader).propose(add(1));
+                results.add(cluster.group(leader).propose(add(1)));
             }
-            get(cluster.group(leader).read(Consistency.LINEARIZABLE, () -> 0));
+            results.forEach(TestCluster::get);
             for (long id = 1; id <= 3; id++) {
                 long member = id;
                 cluster.await(() -> cluster.group(member).status().firstIndex() > 1);

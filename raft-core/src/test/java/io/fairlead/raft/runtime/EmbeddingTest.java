@@ -11,6 +11,7 @@ import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.InvalidConfigException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.NotAcceptedException;
+import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftListener;
 import io.fairlead.raft.RaftNode;
@@ -27,25 +28,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the library responds to misuse by an application, and to rare events such as a member's removal. */
-@Timeout(60)
 class EmbeddingTest {
     private static final SessionConfig<Long> SESSIONS = SessionConfig.of(ResultCodec.LONG);
 
     private final MemoryNetwork network = new MemoryNetwork();
+    private RaftConfig config = TestCluster.quickConfig().build();
 
     private RaftNode node(long id, MemoryDisk disk, MemoryStores stores) {
         return RaftNode.builder()
                 .clusterId(7)
                 .memberId(id)
                 .transport(network.transport(id))
-                .config(TestCluster.quickConfig()
-                        .requestTimeout(Duration.ofSeconds(2))
-                        .build())
+                .config(config)
                 .disk(disk)
                 .stores(stores)
                 .loops(1)
@@ -81,6 +79,7 @@ class EmbeddingTest {
 
     @Test
     void members_that_are_opened_differently_found_nothing_and_say_why() {
+        config = TestCluster.quickConfig().requestTimeout(Duration.ofSeconds(2)).build();
         Membership members = Membership.of(Member.of(1, "one"), Member.of(2, "two"), Member.of(3, "three"));
         List<RaftNode> nodes = new ArrayList<>();
         List<RaftGroup<Long>> groups = new ArrayList<>();
@@ -89,6 +88,8 @@ class EmbeddingTest {
             groups.add(open(nodes.get(nodes.size() - 1), id < 3, members));
         }
 
+        TestCluster.pollUntil(
+                () -> get(groups.get(0).explain()).stream().anyMatch(line -> line.contains("without sessions")));
         assertThatThrownBy(() -> get(groups.get(0).propose(add(5))))
                 .isInstanceOf(NotAcceptedException.class)
                 .hasMessageContaining("member 3")

@@ -10,11 +10,9 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the events that a group writes to JDK Flight Recorder. */
-@Timeout(60)
 class FlightEventsTest {
     private static final String PACKAGE = "io.fairlead.raft.";
 

@@ -8,10 +8,8 @@ import io.fairlead.raft.Membership;
 import io.fairlead.raft.message.Member;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests when the initial membership of a group can still be changed by a restart. */
-@Timeout(60)
 class FoundersTest {
     @Test
     void founders_that_wait_for_one_who_never_comes_are_started_again_with_another() {

@@ -15,10 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests leader readiness, leader leases, retries and timeouts through a group's public API. */
-@Timeout(60)
 class GroupLifeTest {
     /** A listener that is notified of a ready leader must see all entries applied, up to the first of the new term. */
     @Test

@@ -36,6 +36,7 @@ class GroupTurnoverTest {
                 .stores(new MemoryStores())
                 .transport(new MemoryNetwork().transport(1))
                 .workers(new ThreadWorkers(THREADS))
+                .config(TestCluster.quickConfig().build())
                 .loops(2)
                 .build()) {
             node.start();
@@ -66,6 +67,7 @@ class GroupTurnoverTest {
     /** Waits until all state machines are garbage collected, which proves that nothing references them. */
     private void awaitAllCollected() {
         while (machines.stream().anyMatch(machine -> machine.get() != null)) {
+            TestCluster.failIfInterrupted();
             System.gc();
             LockSupport.parkNanos(20_000_000);
         }

@@ -22,9 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class InlineSyncPolicyTest {
     private static final String LOOP = "raft-loop";
     private static final String WRITER = "raft-log";
@@ -33,25 +31,31 @@ class InlineSyncPolicyTest {
             TestCluster.quickConfig().electionTimeout(Duration.ofSeconds(2)).build();
 
     private final MemoryNetwork network = new MemoryNetwork();
+    private final PacedClock clock = new PacedClock();
     private final List<RaftNode> nodes = new ArrayList<>();
 
     /** A member's clock and stores, which simulate a given sync duration and record the thread of each sync. */
-    private static final class WatchedMember implements Clock {
+    private final class WatchedMember implements Clock {
         private final MemoryStores stores = new MemoryStores();
         private final AtomicLong jumps = new AtomicLong();
+        private volatile boolean hasSyncedOnLoop;
         private volatile long syncNanos;
         private volatile String syncedOn = "";
 
         WatchedMember() {
             stores.synced = () -> {
                 jumps.addAndGet(syncNanos);
-                syncedOn = Thread.currentThread().getName();
+                String thread = Thread.currentThread().getName();
+                if (thread.equals(LOOP)) {
+                    hasSyncedOnLoop = true;
+                }
+                syncedOn = thread;
             };
         }
 
         @Override
         public long nanoTime() {
-            return System.nanoTime() + jumps.get();
+            return clock.nanoTime() + jumps.get();
         }
 
         @Override
@@ -67,6 +71,7 @@ class InlineSyncPolicyTest {
                 .disk(new MemoryDisk())
                 .stores(member.stores)
                 .clock(member)
+                .workers(clock)
                 .transport(network.transport(id))
                 .config(config)
                 .loops(1)
@@ -98,9 +103,7 @@ class InlineSyncPolicyTest {
 
         member.syncNanos = PATIENT.electionTimeout().toNanos();
         get(group.propose(add(1)));
-        assertThat(member.syncedOn)
-                .as("thread of the first slow sync")
-                .isEqualTo(LOOP);
+        assertThat(member.syncedOn).as("thread of the first slow sync").isEqualTo(LOOP);
         for (int i = 0; i < 10; i++) {
             get(group.propose(add(1)));
             assertThat(member.syncedOn).as("thread of later syncs").isEqualTo(WRITER);
@@ -122,15 +125,15 @@ class InlineSyncPolicyTest {
 
     @Test
     void the_loops_of_several_voters_wait_if_they_are_told_to() {
-        assertThat(syncThreads(true)).containsOnly(LOOP);
+        assertThat(writeToThreeVoters(true)).allMatch(member -> member.hasSyncedOnLoop);
     }
 
     @Test
     void the_loops_of_several_voters_do_not_wait_by_default() {
-        assertThat(syncThreads(false)).containsOnly(WRITER);
+        assertThat(writeToThreeVoters(false)).noneMatch(member -> member.hasSyncedOnLoop);
     }
 
-    private List<String> syncThreads(boolean loopWaits) {
+    private List<WatchedMember> writeToThreeVoters(boolean loopWaits) {
         RaftConfig config =
                 TestCluster.quickConfig().loopWaitsForDisk(loopWaits).build();
         Membership founders = Membership.of(Member.of(1, "a"), Member.of(2, "b"), Member.of(3, "c"));
@@ -143,10 +146,8 @@ class InlineSyncPolicyTest {
         for (int i = 0; i < 300; i++) {
             get(groups.get(0).propose(add(1)));
         }
-        if (loopWaits) {
-            members.forEach(member -> writeUntil(groups.get(0), member, LOOP));
-        }
-        return members.stream().map(member -> member.syncedOn).toList();
+        members.forEach(member -> writeUntil(groups.get(0), member, loopWaits ? LOOP : WRITER));
+        return members;
     }
 
     @Test

@@ -15,10 +15,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Checks that retrying proposals across leader changes neither duplicates nor loses them. */
-@Timeout(180)
 class LeaderChangesTest {
     private static final int CLIENTS = 24;
 

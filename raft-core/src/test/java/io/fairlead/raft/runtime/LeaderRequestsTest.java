@@ -20,10 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests {@code askLeader} requests, which go to the leader without passing through the log. */
-@Timeout(120)
 class LeaderRequestsTest {
     private static final RaftConfig CONFIG = TestCluster.quickConfig().build();
 

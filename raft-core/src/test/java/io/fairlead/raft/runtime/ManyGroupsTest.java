@@ -93,6 +93,7 @@ class ManyGroupsTest {
                 frames = network.framesOfGroups();
                 signs = network.signsOfLife();
             }
+            TestCluster.failIfInterrupted();
             LockSupport.parkNanos(1_000_000);
         }
     }

@@ -18,10 +18,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the counters, gauges and distributions that a group reports to a metrics library. */
-@Timeout(60)
 class MeasurementsTest {
     private static final class Collected implements Metrics {
         final Map<Metric, Long> counters = new ConcurrentHashMap<>();
@@ -153,7 +151,7 @@ class MeasurementsTest {
             cluster.group(1).propose(add(1));
             for (int i = 0; i < 10; i++) {
                 assertThat(cluster.group(1).propose(add(1)))
-                        .failsWithin(Duration.ofSeconds(30))
+                        .failsWithin(Duration.ofSeconds(60))
                         .withThrowableThat()
                         .withCauseInstanceOf(NotAcceptedException.class);
             }

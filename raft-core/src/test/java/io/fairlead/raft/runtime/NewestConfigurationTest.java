@@ -33,7 +33,9 @@ class NewestConfigurationTest {
         assertThat(inNextLife().orNewer(ALONE)).isEqualTo(ALONE);
         inNextLife().holds(THREE);
         assertThat(inNextLife().orNewer(ALONE)).isEqualTo(THREE);
-        assertThat(inNextLife().orNewer(of(3, 7, 5))).as("a newer configuration in the log takes precedence").isEqualTo(of(3, 7, 5));
+        assertThat(inNextLife().orNewer(of(3, 7, 5)))
+                .as("a newer configuration in the log takes precedence")
+                .isEqualTo(of(3, 7, 5));
     }
 
     @Test

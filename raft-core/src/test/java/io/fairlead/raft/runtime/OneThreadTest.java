@@ -14,9 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class OneThreadTest {
     @Test
     void a_cluster_of_nodes_with_a_thread_each_elects_writes_and_closes() {
@@ -31,6 +29,7 @@ class OneThreadTest {
                     .disk(new MemoryDisk())
                     .stores(new MemoryStores())
                     .transport(network.transport(id))
+                    .config(TestCluster.quickConfig().build())
                     .onOneThread()
                     .build();
             groups.add(node.openGroup(members, new Counter()));

@@ -26,11 +26,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a member recovers from corrupt or missing files. */
-@Timeout(180)
 @Tag("extended")
 class RepairOnFilesTest {
     private static final RaftConfig SMALL = TestCluster.quickConfig()

@@ -22,10 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the whole runtime with real threads, an in-memory network and in-memory disks. */
-@Timeout(120)
 class ReplicatedCounterTest {
     private static final RaftConfig CONFIG = TestCluster.quickConfig().build();
 

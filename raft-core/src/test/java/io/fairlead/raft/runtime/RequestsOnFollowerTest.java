@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -15,9 +14,8 @@ import org.junit.jupiter.api.Test;
 class RequestsOnFollowerTest {
     @Test
     void membership_changes_and_transfers_on_a_follower_name_the_leader() {
-        RaftConfig config = TestCluster.quickConfig()
-                .electionTimeout(Duration.ofMillis(1500))
-                .build();
+        RaftConfig config = TestCluster.quickConfig().build();
+
         try (TestCluster cluster = TestCluster.started(3, config)) {
             long leader = cluster.leader();
             RaftGroup<Long> follower = cluster.group(cluster.follower());

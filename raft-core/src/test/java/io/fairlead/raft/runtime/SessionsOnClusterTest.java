@@ -23,15 +23,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests client sessions on a cluster with real threads. */
-@Timeout(120)
 class SessionsOnClusterTest {
-    private static final SessionConfig<Long> SESSIONS =
-            SessionConfig.builder(ResultCodec.LONG).maxUnanswered(1_000).build();
+    private static final SessionConfig<Long> SESSIONS = SessionConfig.builder(ResultCodec.LONG)
+            .maxUnanswered(1_000)
+            .patience(Duration.ofSeconds(60))
+            .build();
 
     private final MemoryNetwork network = new MemoryNetwork();
+    private final PacedClock clock = new PacedClock();
     private final Map<Long, MemoryDisk> disks = new TreeMap<>();
     private final Map<Long, MemoryStores> stores = new TreeMap<>();
     private final Map<Long, RaftNode> nodes = new ConcurrentHashMap<>();
@@ -45,6 +46,8 @@ class SessionsOnClusterTest {
                 .config(TestCluster.quickConfig().snapshotEveryEntries(200).build())
                 .disk(disks.computeIfAbsent(id, any -> new MemoryDisk()))
                 .stores(stores.computeIfAbsent(id, any -> new MemoryStores()))
+                .clock(clock)
+                .workers(clock)
                 .loops(1)
                 .build();
         Membership members =

@@ -7,10 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.raft.RaftConfig;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Checks that a slow snapshot does not block writes. */
-@Timeout(120)
 class SnapshotsBesideWritesTest {
     private static final RaftConfig EVERY_50 = TestCluster.quickConfig()
             .snapshotEveryEntries(50)

@@ -138,7 +138,6 @@ final class SteppedCluster {
         pass(config.heartbeatInterval()); // An idle loop reads the applier's report with the next heartbeat.
     }
 
-
     Transport connect(long member) {
         return network.transport(member);
     }
@@ -186,7 +185,6 @@ final class SteppedCluster {
                 .map(type::cast)
                 .toList();
     }
-
 
     /** Runs all tasks that are due, without advancing virtual time. */
     void settle() {

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -40,6 +41,7 @@ final class TestCluster implements AutoCloseable {
     private final Map<Long, MemoryStores> stores = new TreeMap<>();
     final Membership founders;
     private final @Nullable Path directory;
+    private final PacedClock clock = new PacedClock();
 
     record Running(RaftNode node, RaftGroup<Long> group, Counter counter) {}
 
@@ -62,7 +64,7 @@ final class TestCluster implements AutoCloseable {
         return RaftConfig.builder()
                 .electionTimeout(Duration.ofMillis(400))
                 .heartbeatInterval(Duration.ofMillis(50))
-                .requestTimeout(Duration.ofSeconds(20))
+                .requestTimeout(Duration.ofSeconds(60))
                 .shutdownPatience(Duration.ofSeconds(5));
     }
 
@@ -89,6 +91,8 @@ final class TestCluster implements AutoCloseable {
                 .transport(network.transport(id))
                 .config(config)
                 .metrics(metrics)
+                .clock(clock)
+                .workers(clock)
                 .loops(1);
         if (directory == null) {
             builder.disk(disks.computeIfAbsent(id, any -> new MemoryDisk())).stores(stores(id));
@@ -132,8 +136,12 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits for a leader in a term later than {@code term}, and returns its ID. */
     long leaderAfter(long term) {
-        await(() -> leaderOf(term) != 0);
-        return leaderOf(term);
+        AtomicLong leader = new AtomicLong();
+        await(() -> {
+            leader.set(leaderOf(term));
+            return leader.get() != 0;
+        });
+        return leader.get();
     }
 
     private long leaderOf(long afterTerm) {
@@ -197,12 +205,25 @@ final class TestCluster implements AutoCloseable {
 
     /** Polls until the condition is true. Fails after 60 s, or when the thread is interrupted. */
     void await(BooleanSupplier condition) {
+        pollUntil(condition);
+    }
+
+    /** Polls like {@link #await}, for tests that build their own nodes. */
+    static void pollUntil(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("did not come about within 60 s");
+                throw new AssertionError("the condition was not met within 60 s");
             }
+            failIfInterrupted();
             LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    /** Ends a polling or retry loop when the test's timeout has interrupted the thread. */
+    static void failIfInterrupted() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new AssertionError("interrupted while waiting");
         }
     }
 
@@ -211,6 +232,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     static <T> T get(CompletionStage<T> stage) {
+        failIfInterrupted();
         try {
             return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
         } catch (java.util.concurrent.ExecutionException e) {

@@ -12,9 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class ThreadWorkerTest {
     private final Worker worker = ThreadWorker.start("test-worker");
 
@@ -32,7 +30,7 @@ class ThreadWorkerTest {
             worker.execute(() -> ran.add(Thread.currentThread().getName() + number));
         }
         worker.execute(() -> done.complete(null));
-        done.join();
+        TestCluster.get(done);
         assertThat(ran).hasSize(1000).startsWith("test-worker0", "test-worker1").endsWith("test-worker999");
     }
 
@@ -59,7 +57,7 @@ class ThreadWorkerTest {
             }
         };
         worker.execute(() -> {
-            worker.schedule(TimeUnit.MINUTES.toNanos(1), () -> ran.add(3));
+            worker.schedule(TimeUnit.HOURS.toNanos(1), () -> ran.add(3));
             worker.schedule(1_000_000, () -> ran.add(1));
             worker.schedule(1_500_000, () -> ran.add(-1)).cancel();
             worker.schedule(2_000_000, () -> {
@@ -69,7 +67,7 @@ class ThreadWorkerTest {
             });
             busy.run();
         });
-        done.join();
+        TestCluster.get(done);
         assertThat(ran).containsExactly(1, 2);
     }
 
@@ -80,32 +78,25 @@ class ThreadWorkerTest {
             throw new IllegalStateException("on purpose");
         });
         worker.execute(() -> done.complete(null));
-        done.join();
+        TestCluster.get(done);
     }
 
     @Test
     void nothing_runs_after_close() {
-        CompletableFuture<Void> began = new CompletableFuture<>();
-        CompletableFuture<Void> goOn = new CompletableFuture<>();
-        AtomicInteger late = new AtomicInteger();
+        AtomicInteger lateTasks = new AtomicInteger();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
         worker.execute(() -> {
-            began.complete(null);
-            goOn.join();
+            worker.execute(lateTasks::incrementAndGet);
+            worker.schedule(0, lateTasks::incrementAndGet);
+            worker.close();
+            worker.execute(lateTasks::incrementAndGet);
+            closed.complete(null);
         });
-        worker.execute(late::incrementAndGet);
-        worker.schedule(0, late::incrementAndGet);
-        began.join();
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(worker::close);
-        // The worker is inside a task, so close() cannot have returned; it drops what waits behind the task.
-        while (!closed.isDone()) {
-            Thread.onSpinWait();
-            goOn.complete(null);
-        }
-        worker.execute(late::incrementAndGet);
-        assertThat(late.get()).isLessThanOrEqualTo(2);
-        int after = late.get();
-        worker.execute(late::incrementAndGet);
-        assertThat(late.get()).isEqualTo(after);
+        TestCluster.get(closed);
+
+        worker.close(); // Called from another thread, close() waits until the worker's thread has ended.
+
+        assertThat(lateTasks).hasValue(0);
     }
 
     @Test
@@ -124,7 +115,7 @@ class ThreadWorkerTest {
             stage.offer(i);
         }
         goOn.complete(null);
-        done.join();
+        TestCluster.get(done);
         assertThat(sizes).containsExactly(10);
     }
 

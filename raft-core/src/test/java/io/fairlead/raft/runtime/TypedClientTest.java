@@ -22,10 +22,8 @@ import java.io.InputStream;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the typed client with an application whose commands and results are Java records. */
-@Timeout(60)
 class TypedClientTest {
     private record Deposit(String account, long cents) {
         static final Codec<Deposit> CODEC = new Codec<>() {

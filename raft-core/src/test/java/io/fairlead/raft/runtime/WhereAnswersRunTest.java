@@ -12,12 +12,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that proposal callbacks run on the thread that applies commands, and may propose further commands. */
-@Timeout(60)
 class WhereAnswersRunTest {
     private static final int AT_A_TIME = 150;
     private static final int IN_ALL = 5_000;
@@ -35,6 +33,7 @@ class WhereAnswersRunTest {
         try (RaftNode node = RaftNode.builder()
                 .clusterId(1)
                 .memberId(1)
+                .config(TestCluster.quickConfig().build())
                 .disk(new MemoryDisk())
                 .stores(new MemoryStores())
                 .transport(new MemoryNetwork().transport(1))
@@ -44,7 +43,7 @@ class WhereAnswersRunTest {
             for (int i = 0; i < AT_A_TIME; i++) {
                 proposeNext(group);
             }
-            done.join();
+            TestCluster.get(done);
         }
         assertThat(counter.count).isEqualTo(IN_ALL);
         assertThat(threads).singleElement().asString().startsWith(neverWaits ? "raft-loop" : "raft-apply");

@@ -116,7 +116,6 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         return proposed.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-
     @Override
     public void execute(Runnable task) {
         schedule(0, task);
@@ -143,7 +142,6 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
     public long wallMillis() {
         return 0;
     }
-
 
     @Override
     public Entry newProposal(ByteBuffer command) {

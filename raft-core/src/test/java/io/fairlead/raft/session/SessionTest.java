@@ -170,7 +170,6 @@ class SessionTest {
         assertThat(result(first.propose(add(1)))).isEqualTo(2);
     }
 
-
     @Test
     void x3_what_nobody_accepted_in_time_has_no_effect() {
         Session<Long> session = open();
@@ -251,7 +250,6 @@ class SessionTest {
                 .hasCauseInstanceOf(IllegalStateException.class);
     }
 
-
     @Test
     void x8_an_idle_session_is_kept_alive() {
         Session<Long> session = open();
@@ -323,7 +321,6 @@ class SessionTest {
         assertThat(failure(session.propose(add(1)))).isInstanceOf(SessionExpiredException.class);
     }
 
-
     @Test
     void x12_a_session_goes_on_elsewhere_and_what_was_under_way_is_answered() {
         Session<Long> session = open();
@@ -372,7 +369,6 @@ class SessionTest {
         raft.pass(TIMEOUT.dividedBy(8));
         assertThat(raft.proposedOf(Request.KeepAlive.class)).hasSize(1);
     }
-
 
     @Test
     void commands_without_a_session_are_proposed_once() {

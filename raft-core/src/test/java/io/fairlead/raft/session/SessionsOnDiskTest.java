@@ -75,13 +75,19 @@ class SessionsOnDiskTest {
     void x7_a_member_that_crashes_stays_like_one_that_does_not(long seed) {
         Random random = new Random(seed);
         List<Request> log = new ArrayList<>();
+        List<Long> opened = new ArrayList<>();
         List<Answer<Long>> answers = new ArrayList<>();
         Replica steady = new Replica(new Ledger());
         Replica crashing = nextLife();
         for (int i = 0; i < 2_000; i++) {
-            Request request = draw(random, log.size());
+            // Use recently opened sessions, so that most requests reach a session that still exists.
+            long session = opened.isEmpty() ? 1 : opened.get(Math.max(0, opened.size() - 1 - random.nextInt(6)));
+            Request request = draw(random, session, log.size());
             log.add(request);
             answers.add(steady.apply(request));
+            if (request instanceof Request.Open) {
+                opened.add(steady.index);
+            }
             if (random.nextInt(10) == 0) {
                 while (crashing.index < log.size()) {
                     int next = (int) crashing.index;
@@ -100,8 +106,7 @@ class SessionsOnDiskTest {
         }
     }
 
-    private static Request draw(Random random, int length) {
-        long session = 1L + random.nextInt(length + 1);
+    private static Request draw(Random random, long session, int length) {
         long sequence = 1L + random.nextInt(20);
         return switch (random.nextInt(8)) {
             case 0 -> new Request.Open(0, TIMEOUT, 3, 4);
