@@ -1,0 +1,96 @@
+package io.fairlead.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.raft.RaftGroup;
+import io.fairlead.raft.message.SnapshotChunk;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Checks that a group uses exactly the remaining bytes of a buffer, and leaves the caller's buffer unchanged. */
+class BufferHandlingTest {
+    private static final int MAX_ENTRY_BYTES = 1024;
+
+    private final SteppedCluster cluster = SteppedCluster.ofThree(settings ->
+            settings.maxEntryBytes(MAX_ENTRY_BYTES).retainedEntries(0).retainedBytes(1));
+    private final RaftGroup<Long> leader = cluster.node(1).group();
+    private final RaftGroup<Long> follower = cluster.node(2).group();
+
+    @ParameterizedTest
+    @EnumSource(BufferLayout.class)
+    void retried_proposal_contains_the_remaining_bytes_of_its_buffer(BufferLayout layout) {
+        ByteBuffer command = layout.copyOf(TestCluster.add(7));
+        cluster.isolate(1);
+
+        CompletionStage<Long> result = follower.propose(command);
+
+        assertThat(cluster.get(result)).isEqualTo(7);
+        assertThat(command).isEqualTo(TestCluster.add(7));
+    }
+
+    @ParameterizedTest
+    @EnumSource(BufferLayout.class)
+    void command_size_limit_counts_only_the_remaining_bytes(BufferLayout layout) {
+        ByteBuffer largest = layout.copyOf(ByteBuffer.allocate(MAX_ENTRY_BYTES));
+        ByteBuffer tooLarge = layout.copyOf(ByteBuffer.allocate(MAX_ENTRY_BYTES + 1));
+
+        assertThat(cluster.get(leader.propose(largest))).isZero();
+        assertThat(cluster.failureOf(leader.propose(tooLarge))).hasMessageContaining("1025 bytes");
+    }
+
+    @ParameterizedTest
+    @EnumSource(BufferLayout.class)
+    void leader_request_and_response_of_the_maximum_size_arrive_unchanged(BufferLayout layout) {
+        ByteBuffer content = ByteBuffer.allocate(RaftGroup.MAX_QUESTION_BYTES).putLong(0, 7);
+        ByteBuffer request = layout.copyOf(content);
+        leader.answerAsLeader(received -> CompletableFuture.completedFuture(layout.copyOf(received)));
+
+        assertThat(cluster.get(follower.askLeader(request))).isEqualTo(content);
+        assertThat(request).isEqualTo(content);
+    }
+
+    @Test
+    void caller_may_reuse_its_buffer_as_soon_as_the_call_returns() {
+        leader.answerAsLeader(CompletableFuture::completedFuture);
+        ByteBuffer buffer = TestCluster.add(7);
+        CompletionStage<Long> result = follower.propose(buffer);
+        CompletionStage<ByteBuffer> response = follower.askLeader(buffer);
+
+        buffer.putLong(0, 99);
+
+        assertThat(cluster.get(result)).isEqualTo(7);
+        assertThat(cluster.get(response)).isEqualTo(TestCluster.add(7));
+    }
+
+    @ParameterizedTest
+    @EnumSource(BufferLayout.class)
+    void snapshot_is_assembled_from_reordered_chunks_in_any_buffer_layout(BufferLayout layout) {
+        int values = 1_200; // The snapshot needs three chunks.
+        cluster.isolate(2);
+        cluster.write(1, 1, values);
+        cluster.get(leader.takeSnapshot());
+        cluster.pass(Duration.ofSeconds(4));
+        cluster.heal();
+        cluster.hold(SnapshotChunk.class::isInstance);
+        cluster.await("the first two chunks", () -> cluster.held.size() == 2);
+
+        for (int i = 0; i < 3; i++) {
+            SnapshotChunk chunk = (SnapshotChunk) cluster.held.remove(cluster.held.size() - 1);
+            cluster.deliver(new SnapshotChunk(
+                    chunk.from(),
+                    chunk.to(),
+                    chunk.snapshotId(),
+                    chunk.offset(),
+                    layout.copyOf(chunk.data()),
+                    chunk.crc32c()));
+            cluster.settle();
+        }
+
+        assertThat(cluster.node(2).values()).isEqualTo(ValueList.range(1, values));
+    }
+}

@@ -1,0 +1,92 @@
+package io.fairlead.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fairlead.raft.message.SnapshotMeta;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests exactly which log entries and snapshots a member retains. */
+class RetentionBoundaryTest {
+    private static final int RETAINED_ENTRIES = 4;
+
+    private final SteppedCluster cluster =
+            SteppedCluster.ofThree(settings -> settings.retainedEntries(RETAINED_ENTRIES));
+    private final SteppedNode leader = cluster.node(1);
+
+    private SnapshotMeta snapshotAndCompact() {
+        cluster.get(leader.group().takeSnapshot());
+        cluster.pass(Duration.ofSeconds(4));
+        return leader.snapshotStore().latest().orElseThrow();
+    }
+
+    private boolean isStored(SnapshotMeta snapshot) throws IOException {
+        return leader.snapshotStore().read(snapshot.id(), 0, ByteBuffer.allocate(0));
+    }
+
+    @Test
+    void compaction_retains_exactly_the_configured_number_of_entries() {
+        for (long value = 1; value <= 2 * RETAINED_ENTRIES; value++) {
+            cluster.write(1, value, value);
+            long lastIndex = snapshotAndCompact().lastIncluded().index();
+
+            assertThat(leader.syncedLog().firstIndex()).isEqualTo(Math.max(1, lastIndex - RETAINED_ENTRIES + 1));
+            assertThat(leader.status().firstIndex())
+                    .isEqualTo(leader.syncedLog().firstIndex());
+        }
+    }
+
+    @ParameterizedTest(name = "{0} missed entries")
+    @ValueSource(ints = {RETAINED_ENTRIES - 1, RETAINED_ENTRIES, RETAINED_ENTRIES + 1})
+    void follower_gets_a_snapshot_only_if_it_missed_more_entries_than_are_retained(int missed) {
+        cluster.write(1, 1, 10);
+        cluster.converge();
+        cluster.isolate(2);
+        cluster.write(1, 11, 10L + missed);
+        snapshotAndCompact();
+
+        cluster.heal();
+        cluster.converge();
+
+        assertThat(cluster.node(2).snapshotStore().latest().isPresent()).isEqualTo(missed > RETAINED_ENTRIES);
+        assertThat(cluster.node(2).values()).isEqualTo(ValueList.range(1, 10L + missed));
+    }
+
+    @ParameterizedTest(name = "next snapshot after {0} s")
+    @ValueSource(ints = {29, 30})
+    void old_snapshot_is_kept_for_30_seconds_after_a_peer_fetched_it(int seconds) throws IOException {
+        cluster.isolate(2);
+        cluster.write(1, 1, 10);
+        SnapshotMeta fetched = snapshotAndCompact();
+        cluster.heal();
+        cluster.converge();
+        cluster.write(1, 11, 11);
+        cluster.pass(Duration.ofSeconds(seconds));
+
+        SnapshotMeta newest = snapshotAndCompact();
+
+        assertThat(isStored(fetched)).isEqualTo(seconds < 30);
+        assertThat(isStored(newest)).isTrue();
+    }
+
+    @Test
+    void byte_limit_retains_only_entries_that_fit_completely() {
+        Retention.Extent tenEntriesOf100Bytes = new Retention.Extent(91, 100, 1_000);
+
+        assertThat(new Retention(10, 300).wanted(tenEntriesOf100Bytes, 100)).isEqualTo(97);
+        assertThat(new Retention(10, 299).wanted(tenEntriesOf100Bytes, 100)).isEqualTo(98);
+    }
+
+    @Test
+    void active_follower_may_lag_by_the_entry_limit_even_above_the_byte_budget() {
+        Retention retention = new Retention(50, 100);
+        Retention.Extent log = new Retention.Extent(1, 100, 10_000);
+
+        assertThat(retention.allowed(log, 99, 51)).isEqualTo(51);
+        assertThat(retention.allowed(log, 99, 49)).isEqualTo(50);
+    }
+}
