@@ -79,7 +79,7 @@ class EventsTest {
             }
         });
         events.add(heard);
-        events.roleChanged(Role.CANDIDATE, 1, 0, "nobody leads");
+        events.roleChanged(Role.CANDIDATE, 1, 0, "election timeout");
         assertThat(heard.lines).containsExactly("CANDIDATE 1");
     }
 

@@ -87,7 +87,7 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         if (told) {
             proposal.callback().onApplied(index, answer);
         } else {
-            proposal.callback().onFailed(new OutcomeUnknownException("the answer was lost"));
+            proposal.callback().onFailed(new OutcomeUnknownException("the response was lost"));
         }
     }
 
