@@ -1,4 +1,4 @@
-/** The Raft consensus library. What is not exported here is internal. */
+/** The Raft consensus library. Packages that are not exported are internal. */
 @org.jspecify.annotations.NullMarked
 module io.fairlead.raft {
     exports io.fairlead.raft;

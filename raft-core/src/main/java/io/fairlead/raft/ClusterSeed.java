@@ -32,7 +32,7 @@ import java.util.List;
  */
 public record ClusterSeed(long clusterId, long configuredId, List<Member> voters, long groupId) {
     private static final EntryId FIRST = new EntryId(1, 1);
-    private static final int SEGMENT_BYTES = 1 << 20; // Nothing is in it yet.
+    private static final int SEGMENT_BYTES = 1 << 20; // A small segment is enough, because the log starts empty.
 
     /**
      * Creates a seed with a copy of the list of voters.

@@ -27,10 +27,10 @@ public sealed interface Consistency {
         return new Bounded(maxStaleness, minIndex);
     }
 
-    /** See {@link #LINEARIZABLE}. */
+    /** The type of the linearizable read level, {@link #LINEARIZABLE}. */
     record Linearizable() implements Consistency {}
 
-    /** See {@link #LOCAL}. */
+    /** The type of the local read level, {@link #LOCAL}. */
     record Local() implements Consistency {}
 
     /**

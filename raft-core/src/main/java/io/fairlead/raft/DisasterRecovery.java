@@ -57,7 +57,8 @@ public final class DisasterRecovery implements AutoCloseable {
      */
     public static DisasterRecovery open(Path dataDirectory) throws IOException {
         if (MemberFile.read(NioDisk.readOnly(dataDirectory)).isEmpty()) {
-            throw noMember(dataDirectory.toString()); // Before a lock file is made in a directory that is none of ours.
+            // Fail before locking, so that no lock file is created in an unrelated directory.
+            throw noMember(dataDirectory.toString());
         }
         return open(new NioDisk(dataDirectory));
     }
@@ -151,7 +152,8 @@ public final class DisasterRecovery implements AutoCloseable {
                 "disaster recovery: {} becomes the only voter of the new cluster {}",
                 member,
                 Long.toHexString(clusterId));
-        recovered.write(disk); // From here on it is the new cluster's, whatever happens.
+        // After this write the directory belongs to the new cluster, even if the process crashes.
+        recovered.write(disk);
         OfflineGroups.finish(disk, new FileStores(), recovered);
         return clusterId;
     }

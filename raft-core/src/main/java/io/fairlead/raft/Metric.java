@@ -34,7 +34,7 @@ public enum Metric {
             Kind.GAUGE,
             Unit.NANOSECONDS,
             "How long the oldest unsynced log write has been waiting, or 0 if no write" + " is delayed."),
-    /** {@link RaftStatus#failedSnapshots}. */
+    /** The number of failed snapshot attempts in a row: {@link RaftStatus#failedSnapshots}. */
     FAILED_SNAPSHOTS(
             Kind.GAUGE,
             Unit.NUMBER,

@@ -49,7 +49,7 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         return objections;
     }
 
-    /** The reasons why no cluster can continue with the data of {@code base}. */
+    /** Returns the reasons why a new cluster cannot be started from the data of {@code base}. */
     static List<String> objectionsTo(Survivor base) {
         List<String> objections = new ArrayList<>();
         if (base.groups().isEmpty()) {

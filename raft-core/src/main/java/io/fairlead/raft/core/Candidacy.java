@@ -3,15 +3,17 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.core.Restored.ConfigurationAt;
 import io.fairlead.raft.message.Configuration;
 
-/** What part the configuration in force, and what it has promised, let a member play in elections. */
+/**
+ * Decides whether this member may campaign, whether it was removed, and whether leader stickiness forbids it to vote.
+ */
 final class Candidacy {
     private final RaftServer server;
     private final long self;
 
-    /** A committed configuration gave this member a vote; remembered, since the log is compacted. */
+    /** Whether this member was a voter in a committed configuration. Cached, because compaction discards old ones. */
     private boolean wasVoter;
 
-    /** Worked out when the configuration changes, since the election timer asks at every message of the leader. */
+    /** Whether the active configuration lets this member campaign. Cached, because every leader message needs it. */
     private boolean isCandidate;
 
     private boolean othersHavePriority;
@@ -30,9 +32,11 @@ final class Candidacy {
     }
 
     /**
-     * Tells if this member may stand for election: voters may that are wanted as leader, and so may one whom a
-     * configuration removes that is not known to be committed, since nobody else may have the entry that is needed to
-     * win (dissertation §4.2.2, figure 4.6). Its own vote does not count then.
+     * Returns whether the configuration allows this member to campaign: it must be a voter with a priority above 0.
+     *
+     * <p>A member whose removal is not known to be committed may also campaign, although its own vote does not count.
+     * It may be the only member whose log is up to date enough to win, so the group could otherwise be left without a
+     * leader (dissertation §4.2.2, figure 4.6).
      */
     boolean mayStand() {
         return isCandidate || (isRemovalOpen() && mayStand(beforeInForce()));
@@ -54,12 +58,12 @@ final class Candidacy {
         return configuration.isVoter(self) && configuration.priority(self) > 0;
     }
 
-    /** Tells if some other voter is wanted more as leader than this one. */
+    /** Returns whether another voter has a higher election priority than this member. */
     boolean othersHavePriority() {
         return othersHavePriority;
     }
 
-    /** Tells if a configuration that is known to be committed has no part for a member. */
+    /** Returns whether the active configuration is committed and does not contain {@code member}. */
     boolean isRemoved(long member) {
         ConfigurationAt inForce = server.configurations.inForce();
         return inForce.id().index() <= server.log.commitIndex()
@@ -67,31 +71,38 @@ final class Candidacy {
     }
 
     /**
-     * Tells if this member once had a vote in the group and has no part in the configuration in force. That may be an old one:
-     * whoever comes back with an old log, or is added again, takes in the configurations in their order.
+     * Returns whether this member was once a voter and is missing from the active, committed configuration. This does
+     * not prove removal: a member that is still catching up may not have reached a later entry that adds it again.
      */
     boolean seemsRemoved() {
         return isRemoved(self) && wasVoter();
     }
 
-    /** Tells if a configuration that is known to be committed has, or had, this member as a voter. */
+    /** Returns whether this member is or was a voter in a committed configuration, and caches a positive result. */
     boolean wasVoter() {
         wasVoter = wasVoter || server.configurations.hadVote(self, server.log.commitIndex());
         return wasVoter;
     }
 
-    /** Tells if a former life may have promised to elect nobody for a while. */
+    /** Returns whether this member may have granted a leader lease before it restarted. */
     boolean mayHavePromised(boolean fresh) {
         return server.configuration().leaderLease() && !fresh && !isOnlyVoter();
     }
 
-    /** Tells if this member needs no vote but its own. */
+    /** Returns whether this member can win an election with its own vote alone. */
     boolean isOnlyVoter() {
         Configuration configuration = server.configuration();
         return !configuration.isJoint() && configuration.voters().size() == 1 && mayStand(configuration);
     }
 
-    /** Tells if a live leader is known, or was promised to, so that nobody else is to be elected. */
+    /**
+     * Returns whether leader stickiness applies: this member is the leader, or had contact with one within the minimum
+     * election timeout. It then rejects candidates. Otherwise a removed or partly disconnected member could depose a
+     * working leader again and again (§6, dissertation §4.2.3).
+     *
+     * <p>With leases, this applies even if the leader is no longer known, because that leader may still be serving
+     * reads from its lease (dissertation §6.4.1).
+     */
     boolean isSticky(long now) {
         boolean promised = server.leader() != 0 || server.configuration().leaderLease();
         return server.leadership() != null || (promised && server.timer.hasPromised(now));

@@ -1,12 +1,12 @@
 package io.fairlead.raft.core;
 
 /**
- * One newcomer on its way to a vote (dissertation §4.2.1). It replicates in rounds, each up to where the log ended when
- * the round began; it has caught up when a round takes less than an election timeout, because then a vote of its own
- * does not stop the group for longer than an election would.
+ * Tracks a learner that must catch up before it becomes a voter (dissertation §4.2.1). Each round replicates the
+ * entries that the log had when the round began. The learner has caught up when a round takes less than an election
+ * timeout: promoting it then cannot delay commits for longer than an election would.
  */
 final class CatchUp {
-    /** Rounds after which a newcomer is too slow for the group. */
+    /** The number of catch-up rounds after which a learner is considered too slow. */
     static final int MAX_ROUNDS = 10;
 
     final long member;
@@ -22,7 +22,7 @@ final class CatchUp {
         this.roundBegan = now;
     }
 
-    /** Looks how far the newcomer is; only what it has acknowledged counts. */
+    /** Ends the current catch-up round if the learner has acknowledged all entries of that round. */
     void look(long matchIndex, long lastIndex, long electionTimeoutNanos, long now) {
         if (done || matchIndex < target) {
             return;
@@ -38,7 +38,7 @@ final class CatchUp {
         return done;
     }
 
-    /** When it had caught up, if it has. */
+    /** Returns the time at which the learner caught up. Valid only if {@link #isDone} is true. */
     long doneAt() {
         return doneAt;
     }

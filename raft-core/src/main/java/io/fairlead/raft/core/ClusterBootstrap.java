@@ -30,22 +30,22 @@ final class ClusterBootstrap {
     private long nextCallAt;
     private long latestTerm;
 
-    /** Whose log is empty, with the life in which that was said: answers to this call, and to the one before. */
+    /** The voters that have reported an empty log in the current probe round, each with its process run ID. */
     private SortedMap<Long, Long> present = new TreeMap<>();
 
     private SortedMap<Long, Long> presentBefore = new TreeMap<>();
 
-    /** Who was started otherwise than this member, and how. */
+    /** The voters that were started with other settings than this member, each with a description of the difference. */
     private final SortedMap<Long, String> dissenting = new TreeMap<>();
 
-    /** Somebody has a log: the cluster is there already. */
+    /** Whether a voter has reported that it has a log, which means that the cluster already exists. */
     private boolean late;
 
     private boolean proven;
     private final long reportsFrom;
     private SortedSet<Long> reported = new TreeSet<>();
 
-    /** @param life unique to this life of this member */
+    /** Creates the bootstrap state. {@code processRun} must be different on every start of this member. */
     ClusterBootstrap(RaftServer server, long life, long now) {
         this.server = server;
         this.self = server.settings.memberId();
@@ -59,7 +59,7 @@ final class ClusterBootstrap {
         return server.log.lastIndex() == 0 && !server.standing().hasLost();
     }
 
-    /** Tells if this member may still turn out to be a founder. */
+    /** Returns whether this member is a voter with an empty disk, and so may take part in bootstrapping. */
     boolean isOpen() {
         return server.standing() == Standing.UNPROVEN
                 && isEmpty()
@@ -70,17 +70,17 @@ final class ClusterBootstrap {
         return late;
     }
 
-    /** Tells if all voters have been called, twice, and nobody has a log. */
+    /** Returns whether all voters have reported an empty log in two consecutive probe rounds. */
     boolean isProven() {
         return proven && isOpen();
     }
 
-    /** The latest term that any voter was in. */
+    /** Returns the highest term that any voter has reported. */
     long latestTerm() {
         return latestTerm;
     }
 
-    /** The voters that have not answered the present call. */
+    /** Returns the voters that have not yet confirmed an empty log in the current probe round. */
     SortedSet<Long> silent() {
         Configuration configuration = server.configuration();
         SortedSet<Long> silent = new TreeSet<>(configuration.voters());
@@ -89,12 +89,12 @@ final class ClusterBootstrap {
         return silent;
     }
 
-    /** Those of them that were started otherwise than this member, and how. */
+    /** Returns the voters that were started with other settings, each with a description of the difference. */
     SortedMap<Long, String> dissenting() {
         return dissenting;
     }
 
-    /** Calls those who have not answered. */
+    /** Sends the bootstrap probe to the voters that have not responded, once per heartbeat interval. */
     void step(long now) {
         if (proven || !isOpen() || now < nextCallAt) {
             return;
@@ -117,7 +117,7 @@ final class ClusterBootstrap {
         }
     }
 
-    /** When {@link #step} wants to be called next. */
+    /** Returns the time at which the next bootstrap probes are due. */
     long deadline() {
         return !proven && isOpen() ? nextCallAt : Long.MAX_VALUE;
     }

@@ -3,19 +3,19 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.Heartbeat;
 
 /**
- * Tells peers that what they have is committed, where no entries are sent that would say so.
+ * Sends the new commit index to followers when no AppendEntries message carries it.
  *
- * <p>While each commit is followed closely by new entries, as when a client writes in a loop, the notice is left to those: a message
- * of its own wakes two threads of every follower just when the leader answers. It is never held from a peer that waits for it, and
- * from the others for a moment only.
+ * <p>While new entries closely follow each commit, as when a client writes in a loop, the notification is delayed
+ * briefly so that the next entries can carry it. A separate message would wake two threads on every follower just when
+ * the leader responds to the client. A follower that is waiting for the commit is always notified immediately.
  */
 final class CommitNotices {
-    /** The longest that a notice is held. Entries follow closely if they come within half of that. */
+    /** The maximum delay of a commit notification. Writes count as back-to-back if they follow within half of it. */
     private static final long MAX_HELD_NANOS = 2_000_000;
 
     private static final int HELD_FOR_PART_OF_BEAT = 25;
 
-    /** So many commits in a row were followed closely before the next is expected to be; each wrong guess costs that many. */
+    /** The number of back-to-back writes after which commit notifications are delayed. A pause resets the count. */
     private static final int ROW = 8;
 
     private static final long NONE = Long.MAX_VALUE;
@@ -27,7 +27,7 @@ final class CommitNotices {
     private long lastIndex;
     private long commitIndex;
 
-    /** When the first commit behind the newest entries was. */
+    /** The time of the first commit since the last append, or {@link #NONE}. */
     private long committedNanos = NONE;
 
     private int followedInARow;
@@ -41,12 +41,12 @@ final class CommitNotices {
         this.commitIndex = log.commitIndex();
     }
 
-    /** When {@link #send} has to be called again. */
+    /** Returns the time at which a delayed commit notification must be sent. */
     long deadline() {
         return deadline;
     }
 
-    /** Ends a step, in which peers have been sent the entries that they may get. */
+    /** Sends the commit index to the peers that lack it. Called at the end of a step, after new entries were sent. */
     void send(Iterable<Progress> peers, long now) {
         observe(now);
         boolean mayHold = followedInARow == ROW && committedNanos != NONE && now - committedNanos < heldNanos;
@@ -65,7 +65,10 @@ final class CommitNotices {
         }
     }
 
-    /** A configuration may be the last that a peer hears from this leader. */
+    /**
+     * Returns whether a peer needs the commit index immediately: a request is waiting for it there, or it commits a
+     * configuration, after which this leader may send the peer nothing more.
+     */
     private boolean waits(Progress progress) {
         return progress.commitSent
                 < Math.max(progress.commitAwaited, server.configurationId().index());

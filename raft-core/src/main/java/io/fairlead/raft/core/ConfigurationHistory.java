@@ -6,7 +6,7 @@ import io.fairlead.raft.message.EntryId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The configurations in the log. The newest is in force as soon as it is appended, committed or not (§6). */
+/** The configurations in the log. The newest one is active as soon as it is appended, committed or not (§6). */
 final class ConfigurationHistory {
     private final List<ConfigurationAt> history = new ArrayList<>();
 
@@ -19,7 +19,7 @@ final class ConfigurationHistory {
         return history.get(history.size() - 1);
     }
 
-    /** The configuration that was in force at {@code index}. */
+    /** Returns the configuration that was active at {@code index}. */
     ConfigurationAt at(long index) {
         int i = history.size() - 1;
         while (i > 0 && history.get(i).id().index() > index) {
@@ -28,14 +28,14 @@ final class ConfigurationHistory {
         return history.get(i);
     }
 
-    /** Tells if a member was a voter of a configuration that was in force at {@code index}, or before. */
+    /** Returns whether a member is a voter in any retained configuration up to {@code index}. */
     boolean hadVote(long member, long index) {
         return history.stream()
                 .anyMatch(each ->
                         each.id().index() <= index && each.configuration().isVoter(member));
     }
 
-    /** The entry since which leases have been on without a break; of no meaning while they are off. */
+    /** Returns the log index since which leases have been continuously enabled. Valid only while they are enabled. */
     long leasesSince() {
         int i = history.size() - 1;
         while (i > 0 && history.get(i - 1).configuration().leaderLease()) {
@@ -49,7 +49,7 @@ final class ConfigurationHistory {
         history.add(new ConfigurationAt(id, configuration));
     }
 
-    /** Rolls back what stood at or behind {@code index}; answers whether anything did. */
+    /** Removes the configurations at or after {@code index}, and returns whether there were any. */
     boolean truncateFrom(long index) {
         boolean changed = false;
         while (history.size() > 1 && inForce().id().index() >= index) {
@@ -59,7 +59,7 @@ final class ConfigurationHistory {
         return changed;
     }
 
-    /** Forgets those that were replaced before {@code index}. */
+    /** Discards the configurations that are older than the one that was active at {@code index}. */
     void compactTo(long index) {
         while (history.size() > 1 && history.get(1).id().index() <= index) {
             history.remove(0);

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The configurations on the way from one membership to another (§6). */
+/** Computes the intermediate configurations of a membership change (§6). */
 final class ConfigurationSteps {
     private ConfigurationSteps() {}
 
-    /** Who votes in {@code target} and does not in {@code old}: they have to catch up first. */
+    /** Returns the members that are voters in {@code target} but not in {@code old}. They must catch up first. */
     static SortedSet<Long> newVoters(Configuration old, Configuration target) {
         SortedSet<Long> coming = new TreeSet<>(target.voters());
         coming.removeAll(old.voters());
         return coming;
     }
 
-    /** {@code old}, and whoever is to vote in {@code target} but is not a member yet as a learner. */
+    /** Returns {@code old} with a learner added for each voter of {@code target} that is not a member yet. */
     static Configuration withNewVotersAsLearners(Configuration old, Configuration target) {
         List<Member> members = new ArrayList<>(old.members());
         SortedSet<Long> learners = new TreeSet<>(old.learners());
@@ -39,7 +39,11 @@ final class ConfigurationSteps {
                 target.sessions());
     }
 
-    /** {@code target} itself if at most one voter comes or goes, else C_old,new. */
+    /**
+     * Returns {@code target} if at most one voter is added or removed, because every old majority then overlaps every
+     * new one (dissertation §4.1). Otherwise returns the joint configuration C_old,new: with a direct switch, two
+     * disjoint majorities could each elect a leader in the same term (§6, figure 10).
+     */
     static Configuration firstStep(Configuration old, Configuration target) {
         SortedSet<Long> different = new TreeSet<>(old.voters());
         different.removeAll(target.voters());
@@ -65,7 +69,7 @@ final class ConfigurationSteps {
                 target.sessions());
     }
 
-    /** C_new, once C_old,new is committed. */
+    /** Returns the final configuration C_new that follows the joint configuration C_old,new. */
     static Configuration leaveJoint(Configuration joint) {
         SortedSet<Long> learners = new TreeSet<>(joint.learners());
         learners.addAll(joint.learnersNext());

@@ -1,19 +1,19 @@
 package io.fairlead.raft.core;
 
 /**
- * How long to wait for a leader before standing for election (§5.2), and for how long a live one is not to be replaced
- * (dissertation §4.2.3).
+ * Tracks the randomized election timeout (§5.2), and the period after contact with a leader in which this member
+ * rejects other candidates (leader stickiness, dissertation §4.2.3).
  */
 final class ElectionTimer {
     /**
-     * How many election timeouts a quiet follower waits, once to twice, before it asks whether it is still led, and a member
-     * that was removed before it asks for votes again.
+     * The minimum number of election timeouts before a quiesced follower checks its leader, or a removed member
+     * campaigns again. The actual wait is random, up to twice as long.
      */
     private static final int QUIET_TIMEOUTS = 64;
 
     /**
-     * For how many election timeouts a member that has the entry which removes it listens for a leader. One that was added
-     * again, and is taking in the log from before, hears of one sooner.
+     * The number of election timeouts without leader contact after which a member accepts a removal that is in its log.
+     * A member that was added again, and is only replaying its old removal, is contacted sooner.
      */
     private static final int FAREWELL_TIMEOUTS = 5;
 
@@ -54,12 +54,12 @@ final class ElectionTimer {
         return lastLeaderContact;
     }
 
-    /** Tells if this member has waited in vain since it last heard of a leader. */
+    /** Returns whether the election timer has expired since the last contact with a leader. */
     boolean hasWaitedInVain() {
         return hasWaitedInVain;
     }
 
-    /** Begins to wait for the first time. The only voter knows that nobody else leads. */
+    /** Starts the election timer. A sole voter campaigns immediately, because there can be no other leader. */
     void begin(long now) {
         reset(now);
         if (server.candidacy.isOnlyVoter()) {
@@ -67,11 +67,15 @@ final class ElectionTimer {
         }
     }
 
-    /** Begins to wait anew; who may not stand for election does not wait, unless for a leader that no longer speaks to it. */
+    /**
+     * Restarts the election timer with a random timeout. With equal timeouts, candidates could split the vote forever
+     * (§5.2). A member that may not campaign has no deadline, except to confirm its own removal.
+     */
     void reset(long now) {
         if (suspended) {
             suspended = false;
-            promise(lastLeaderContact); // What was said while the leader spoke is kept, and no more.
+            // Quiescence ends, so stickiness again expires one timeout after the last leader contact.
+            promise(lastLeaderContact);
         }
         if (!server.candidacy.mayStand()) {
             deadline = server.candidacy.seemsRemoved() && !unwanted
@@ -86,8 +90,9 @@ final class ElectionTimer {
     }
 
     /**
-     * This member has voted, for itself or another one. An election needs two syncs and a round trip. If that
-     * takes longer than the timeout, every election is abandoned for the next one, so the timeout grows until one succeeds.
+     * Restarts the election timer after this member has voted. An election needs two syncs and a round trip. If that
+     * takes longer than the timeout, every election is abandoned for the next one, so the timeout grows until one
+     * succeeds.
      */
     void voted(long now) {
         if (lastVoteTerm < server.term()) {
@@ -98,12 +103,12 @@ final class ElectionTimer {
         reset(now);
     }
 
-    /** For a member that has just been elected, this is how long the election took. */
+    /** Returns the time since this member last voted. On a new leader, this is the duration of its election. */
     long nanosSinceVote(long now) {
         return now - lastVoteNanos;
     }
 
-    /** A leader that is replaced before it has committed an entry counts as a failed election. */
+    /** Returns the number of failed elections in a row, after resetting it if the latest election led to a commit. */
     private int failedElections() {
         if (elections > 0 && server.log.termAt(server.log.commitIndex()) >= lastVoteTerm) {
             elections = 0;
@@ -115,16 +120,13 @@ final class ElectionTimer {
         return now + QUIET_TIMEOUTS * timeoutNanos + random.below(QUIET_TIMEOUTS * timeoutNanos);
     }
 
-    /**
-     * The leader says that this member has no part in the group any more, which it had not heard: it disturbs the others
-     * rarely from now on, until a leader speaks to it.
-     */
+    /** Marks this member as removed from the group. It then campaigns rarely or never, until a leader contacts it. */
     void retire(long now) {
         unwanted = true;
         reset(now);
     }
 
-    /** Tells if no leader has spoken for as long as one needs who has something to say to this member. */
+    /** Returns whether so much time has passed without leader contact that a removal in the log is taken as final. */
     boolean isForsaken(long now) {
         return now - lastLeaderContact >= FAREWELL_TIMEOUTS * timeoutNanos;
     }
@@ -133,14 +135,16 @@ final class ElectionTimer {
         return unwanted;
     }
 
-    /** Others are wanted more: they go first, once. */
+    /**
+     * Returns the extra delay that lets voters with a higher priority campaign first. Only the first timeout has it.
+     */
     private long precedence() {
         return !hasWaitedInVain && server.candidacy.othersHavePriority() ? timeoutNanos / 2 : 0;
     }
 
     /**
-     * The wait is over: tells if it is for lack of a leader. A tick that comes late says that this process was paused,
-     * not that the leader is silent: listen once more first.
+     * Handles the expiry of the timer, and returns whether the leader should be considered lost. A very late tick means
+     * that this process was paused and may have unread heartbeats, so the member first waits once more.
      */
     boolean expire(long now) {
         if (suspended) {
@@ -157,7 +161,7 @@ final class ElectionTimer {
         return true;
     }
 
-    /** The leader spoke: no other one is to be elected for an election timeout. */
+    /** Records contact with the leader, which restarts the election timer and the stickiness period. */
     void heardLeader(long now) {
         lastLeaderContact = now;
         rearmedAfterPause = false;
@@ -167,7 +171,7 @@ final class ElectionTimer {
         reset(now);
     }
 
-    /** The leader need not speak: it is there as long as its node is. */
+    /** Suspends the election timer for quiescence. The leader is assumed to be alive as long as its node is. */
     void suspend(long now) {
         suspended = true;
         deadline = longAfter(now);
@@ -179,8 +183,8 @@ final class ElectionTimer {
     }
 
     /**
-     * The leader has to speak again, as if it had spoken last at {@code since}, or when it did. Nobody may stand for
-     * election before what he promised the leader then is over: its lease rests on that.
+     * Resumes the election timer after quiescence, counting from {@code since} or from the last leader contact,
+     * whichever is later. An earlier start could let this member campaign while the leader's lease is still valid.
      */
     void resume(long since) {
         long heard = Math.max(since, lastLeaderContact);
@@ -188,12 +192,12 @@ final class ElectionTimer {
         promise(heard);
     }
 
-    /** Votes for nobody for an election timeout. */
+    /** Starts the leader stickiness period, in which this member rejects candidates for one election timeout. */
     void promise(long now) {
         stickyUntil = now + timeoutNanos;
     }
 
-    /** Whoever campaigns has given up on the leader. */
+    /** Ends leader stickiness, because this member is starting a campaign itself. */
     void forgetLeader() {
         stickyUntil = Progress.NEVER;
         suspended = false;

@@ -13,13 +13,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Standing for election, and voting (§5.2, §5.4.1; pre-vote: dissertation §9.6). */
+/** Runs leader elections, as a candidate and as a voter (§5.2, §5.4.1), with pre-vote (dissertation §9.6). */
 final class Elections {
     private final RaftServer server;
     private final ReplicatedLog log;
     private final long self;
 
-    /** Who refused in the newest campaign, and why. */
+    /** The voters that rejected this member's latest campaign, with their reasons. */
     private final TreeMap<Long, Refusal> refusals = new TreeMap<>();
 
     Elections(RaftServer server) {
@@ -28,7 +28,10 @@ final class Elections {
         this.self = server.settings.memberId();
     }
 
-    /** Tells if this member may campaign now. */
+    /**
+     * Returns whether this member may campaign now. In repair mode it may not: it could win although it has lost
+     * committed entries (§5.4.1). An incoming snapshot is about to replace its log and its configuration.
+     */
     boolean mayCampaign() {
         return server.candidacy.mayStand()
                 && server.leadership() == null
@@ -37,7 +40,7 @@ final class Elections {
                 && !server.disk.isSick();
     }
 
-    /** Who refused in the newest campaign, and why: for {@link Explanation}. */
+    /** Returns the voters that rejected the latest campaign, with their reasons, for diagnostics. */
     SortedMap<Long, Refusal> refusals() {
         return refusals;
     }
@@ -49,7 +52,11 @@ final class Elections {
         }
     }
 
-    /** The election timeout passed: ask first whether an election could be won. */
+    /**
+     * Starts a pre-vote, which asks whether this member could win the next term without entering that term. Without
+     * pre-vote, a partitioned member would keep incrementing its term, and would depose a working leader when it
+     * reconnects (dissertation §9.6).
+     */
     void startPreVote(long now) {
         Role.PreCandidate campaign = server.roles.becomePreCandidate("election timeout elapsed without a leader", now);
         refusals.clear();
@@ -60,7 +67,11 @@ final class Elections {
         conclude(campaign, now);
     }
 
-    /** Stands for election; the requests leave, and the own vote counts, when term and vote are durable. */
+    /**
+     * Starts an election in the next term. The requests are sent, and this member's own vote counts, only after the
+     * term and the vote are durable. Otherwise it could crash, forget its vote and vote again in the same term (figure
+     * 2, dissertation §3.8).
+     */
     void startElection(boolean transfer, long now) {
         refusals.clear();
         server.roles.becomeCandidate(transfer, now);
@@ -69,7 +80,7 @@ final class Elections {
         }
     }
 
-    /** Term and vote of this campaign are on disk. */
+    /** Counts this candidate's own vote, now that its term and vote are on disk. */
     void onOwnVoteDurable(long now) {
         if (server.roles.current() instanceof Role.Candidate campaign) {
             campaign.record(self, true);
@@ -87,11 +98,17 @@ final class Elections {
 
     void onRequestPreVote(RequestPreVote request, long now) {
         Refusal refusal = judgePreVote(request, now);
+        // A grant carries the requested term, so that the requester can tell it from a grant for another term. A
+        // rejection carries this member's term, so that a requester with a stale term can catch up. Otherwise the
+        // member with the best log could be rejected forever (pre-vote: dissertation §9.6).
         long term = refusal == Refusal.NONE ? request.term() : server.term();
         server.send(new RequestPreVoteReply(self, request.from(), term, refusal, server.leader()));
     }
 
-    /** Changes nothing, whatever the answer. */
+    /**
+     * Returns the reason to reject a pre-vote, or {@code NONE} to grant it. A pre-vote changes neither the term, the
+     * vote nor the election timer, so it can be granted to several members.
+     */
     private Refusal judgePreVote(RequestPreVote request, long now) {
         if (request.term() <= server.term() && !couldVoteAgain(request)) {
             return Refusal.STALE_TERM;
@@ -114,7 +131,7 @@ final class Elections {
         return wantsToStandFirst(request) ? Refusal.LOWER_PRIORITY : Refusal.NONE;
     }
 
-    /** What keeps this member from voting: a leader, or what it may have promised before it restarted. */
+    /** Returns the reason to give a candidate that is rejected because of leader stickiness. */
     private Refusal stickiness(long candidate) {
         if (server.leadership() != null && server.candidacy.isRemoved(candidate)) {
             return Refusal.REMOVED;
@@ -122,7 +139,10 @@ final class Elections {
         return server.leader() == 0 ? Refusal.RESTART_SILENCE : Refusal.LEADER_ALIVE;
     }
 
-    /** Whoever is wanted more stands first if the logs are equal, but tries only once. */
+    /**
+     * Returns whether this member should campaign instead of the requester: their logs are equal and it has the higher
+     * priority. This ends with its first election timeout, so that it cannot block elections.
+     */
     private boolean wantsToStandFirst(RequestPreVote request) {
         Configuration configuration = server.configuration();
         return configuration.isVoter(request.from())
@@ -132,7 +152,9 @@ final class Elections {
                 && mayCampaign();
     }
 
-    /** A pre-vote for the present term can only be won by whoever has this member's vote in it already. */
+    /**
+     * Returns whether the pre-vote is for the current term, and from the candidate that already has this member's vote.
+     */
     private boolean couldVoteAgain(RequestPreVote request) {
         return request.term() == server.term() && server.votedFor() == request.from();
     }
@@ -142,6 +164,8 @@ final class Elections {
     }
 
     void onRequestPreVoteReply(RequestPreVoteReply reply, long now) {
+        // Only a rejection carries the voter's own term. A grant echoes the proposed term; adopting that without a
+        // majority would cause the disruption that pre-vote prevents (dissertation §9.6).
         if (!reply.granted() && reply.term() > server.term()) {
             server.roles.becomeFollower(reply.term(), 0, "a voter has a higher term", now);
             return;
@@ -157,10 +181,10 @@ final class Elections {
     }
 
     /**
-     * The leader has told this member that it has no part in the group, in words or by the entry that removes it. One that
-     * never had a vote is a newcomer that was given up, or whose entry was lost with a leader: it may still be added.
+     * Handles the removal of this member from the group. The removal is not reported if the member never was a voter:
+     * an attempt to add it was aborted or lost in a leader change, and may be repeated.
      *
-     * @param leader 0 if that was in another life
+     * @param leader the leader that reported the removal, or 0 if it is known only from the log
      */
     void removed(long leader, long now) {
         boolean news = !server.timer.isUnwanted();
@@ -171,10 +195,16 @@ final class Elections {
     }
 
     void onRequestVote(RequestVote request, long now) {
+        // This member remembers only its vote in the current term, so a vote in an earlier term could be its second
+        // one. The rejection tells the candidate the current term (§5.1).
         if (request.term() < server.term()) {
             refuse(request, Refusal.STALE_TERM);
             return;
         }
+        // While a leader is alive, reject candidates without adopting their term, which would depose that leader
+        // (dissertation §4.2.3). There are two exceptions, and neither can break a lease:
+        // - In a leadership transfer, the leader has requested this election and has stopped using its lease.
+        // - If the candidate is the known leader itself, it has restarted or stepped down.
         boolean sticky = server.candidacy.isSticky(now) && !request.transfer() && request.from() != server.leader();
         if (request.term() > server.term()) {
             if (sticky) {
@@ -189,31 +219,40 @@ final class Elections {
             return;
         }
         server.persistent.vote(request.from());
+        // Only a granted vote restarts the timer (figure 2). Otherwise a candidate that cannot win could keep the other
+        // members from campaigning.
         server.timer.voted(now);
+        // Sync the vote before responding, or this member could restart and vote again in this term (figure 2).
         server.sendWhenDurable(
                 new RequestVoteReply(self, request.from(), server.term(), Refusal.NONE, server.leader()));
     }
 
-    /** One vote a term, and only for a log that has all that this one has (§5.2, §5.4.1). */
+    /** Returns the reason to reject a vote request of the current term, or {@code NONE} to grant it (figure 2). */
     private Refusal judgeVote(RequestVote request) {
         if (!server.repair.mayVoteFor(request.last())) {
             return Refusal.IN_REPAIR;
         }
+        // One vote per term. Any two majorities share a voter, so a second vote is all that it would take to elect two
+        // leaders in one term (Election Safety, §5.2).
         if (server.votedFor() != 0 && server.votedFor() != request.from()) {
             return Refusal.ALREADY_VOTED;
         }
+        // This term already has a leader, so no other candidate can win it.
         if (server.leader() != 0) {
             return Refusal.LEADER_ALIVE;
         }
         if (isStranger(request.from(), request.last())) {
             return Refusal.REMOVED;
         }
+        // Every majority includes a voter that has all committed entries. That voter must reject a candidate with an
+        // older log, which as leader would overwrite them (Leader Completeness, §5.4.1).
         return upToDate(request.last()) ? Refusal.NONE : Refusal.LOG_BEHIND;
     }
 
     /**
-     * Who founds a cluster is among its voters: a candidate without a log that is not has been started with others. Once
-     * there is an entry the configuration is in the log, and a voter may lag behind it.
+     * Returns whether a candidate has an empty log and is not a known voter, which means that it was bootstrapped with
+     * other members. An unknown candidate that has entries is accepted, because this member may lack the entry that
+     * added it (dissertation §4.1).
      */
     private boolean isStranger(long candidate, EntryId last) {
         Configuration configuration = server.configuration();
@@ -229,6 +268,7 @@ final class Elections {
             server.roles.becomeFollower(reply.term(), 0, "a voter has a higher term", now);
             return;
         }
+        // Ignore a vote from an earlier term: in this term, the voter may have chosen another candidate (§5.1, §5.2).
         if (server.roles.current() instanceof Role.Candidate campaign
                 && (!reply.granted() || reply.term() == server.term())) {
             note(campaign, reply.from(), reply.refusal());
@@ -236,7 +276,10 @@ final class Elections {
         }
     }
 
-    /** The leader hands over: no asking first, the others need not believe it dead. */
+    /**
+     * Starts an election for a leadership transfer (dissertation §3.10). Pre-vote is skipped, because the voters are
+     * still in contact with the leader and would reject it.
+     */
     void onTimeoutNow(TimeoutNow message, long now) {
         if (message.term() == server.term() && mayCampaign()) {
             startElection(true, now);
@@ -250,7 +293,8 @@ final class Elections {
             server.roles.becomeFollower(
                     server.term(), 0, "a majority rejected the vote request: " + campaign.refused, now);
         } else if (outcome == Quorum.Outcome.WON && campaign instanceof Role.Candidate) {
-            if (campaign.granted.contains(self)) { // Else the others were faster than the own disk: it concludes.
+            // If this member's own vote is not durable yet, onOwnVoteDurable completes the election later.
+            if (campaign.granted.contains(self)) {
                 server.roles.becomeLeader("elected by " + campaign.granted, now);
             }
         } else if (outcome == Quorum.Outcome.WON) {

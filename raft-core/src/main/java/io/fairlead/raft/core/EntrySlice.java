@@ -7,21 +7,20 @@ import java.util.AbstractList;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
-/** Entries that follow each other in the log, as they are handed out: immutable, so that several may have the same. */
+/** An immutable list of consecutive log entries, which the log writer and several followers can share. */
 final class EntrySlice extends AbstractList<Entry> implements RandomAccess {
-    /** No entries from nowhere. */
     static final EntrySlice NONE = new EntrySlice(0, new @Nullable Entry[0]);
 
     private final long from;
     private final @Nullable Entry[] entries;
 
-    /** @param entries given away, and full */
+    /** Takes ownership of {@code entries}, which must not contain null. */
     EntrySlice(long from, @Nullable Entry[] entries) {
         this.from = from;
         this.entries = entries;
     }
 
-    /** Tells if these are the entries {@code first} to {@code last}, both included. */
+    /** Returns whether this slice holds exactly the entries {@code first} to {@code last}, inclusive. */
     boolean is(long first, long last) {
         return from == first && entries.length == last + 1 - first;
     }

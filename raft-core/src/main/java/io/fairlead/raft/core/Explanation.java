@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Says why there is no leader, or why it is slow: what an operator would have to find out from the logs of all members. */
+/** Describes for an operator why the group has no leader, or why it is slow. */
 final class Explanation {
     private static final long MILLIS = 1_000_000;
 
@@ -24,7 +24,7 @@ final class Explanation {
         this.now = now;
     }
 
-    /** One finding a line, the most important first. */
+    /** Returns the diagnostic findings, one per line, with the most important first. */
     static List<String> of(RaftServer server, Elections elections, long now) {
         Explanation explanation = new Explanation(server, elections, now);
         Leadership leadership = server.leadership();
@@ -62,7 +62,6 @@ final class Explanation {
         }
     }
 
-    // ------------------------------------------------------------------------------------ without a leader
 
     private void searching() {
         if (server.timer.isUnwanted()) {
@@ -117,7 +116,7 @@ final class Explanation {
         }
     }
 
-    /** Those who may not vote, and without whom no election can be won. */
+    /** Adds a finding if so many voters are in repair mode that no election can be won. */
     private void repairing(Configuration configuration, SortedMap<Long, Refusal> refusals) {
         SortedSet<Long> repairing = new TreeSet<>();
         refusals.forEach((voter, refusal) -> {
@@ -147,7 +146,6 @@ final class Explanation {
         };
     }
 
-    // ---------------------------------------------------------------------------------------- with a leader
 
     private void following() {
         say("this member follows member " + server.leader() + " in term " + server.term() + "; last contact: "

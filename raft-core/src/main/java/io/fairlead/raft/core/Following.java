@@ -11,21 +11,21 @@ import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.HeartbeatReply;
 import org.jspecify.annotations.Nullable;
 
-/** What a member does for its leader: figure 2, AppendEntries receiver rules. {@link IncomingSnapshot} has the rest. */
+/** Handles AppendEntries and heartbeats on a follower (figure 2). {@link IncomingSnapshot} handles snapshots. */
 final class Following {
     private final RaftServer server;
     private final ReplicatedLog log;
     private final long self;
 
-    /** The one acknowledgement of this step: a later one covers the earlier. */
+    /** The acknowledgment to send at the end of this step. It covers all appends of the step. */
     private @Nullable AppendEntriesReply acknowledgement;
 
-    /** In this term, the log is the leader's up to here. */
+    /** The index up to which this log is known to match that of the leader of {@link #verifiedTerm}. */
     private long verifiedIndex;
 
     private long verifiedTerm;
 
-    /** When the newest message of the leader of {@link #newestTerm} was sent, by the leader's clock. */
+    /** The send time of the newest message from the leader of {@link #newestTerm}, on that leader's clock. */
     private long newestSentNanos;
 
     private long newestTerm;
@@ -37,11 +37,15 @@ final class Following {
     }
 
     /**
-     * Whoever speaks as leader of our term is the leader; one of an older term is told so. What is older than something
-     * that is here already, or here again, is heeded as long as this member follows, but shows nobody alive: however
-     * late, and often, a network repeats a dead leader, it is followed by another.
+     * Checks the term of a leader's message, follows the sender if the message is new, and returns whether to process
+     * the message.
+     *
+     * <p>Delayed and duplicate messages are processed only while this member follows their sender. They do not reset
+     * the election timer, so they cannot prevent a failover.
      */
     boolean accept(long from, long term, boolean news, long now) {
+        // A deposed leader could overwrite its successor's entries. Reject it with the current term, which makes it
+        // step down (§5.1).
         if (term < server.term()) {
             server.send(reply(from, false, 0, EntryId.ZERO, 0, 0));
             return false;
@@ -52,7 +56,10 @@ final class Following {
         return server.roles.isFollowing(from);
     }
 
-    /** Tells if nothing that was sent then, or later, has come from the leader of that term; 0 if it was not said when. */
+    /**
+     * Records the term and send time of a leader's message, and returns true, if it is the newest so far. A send time
+     * of 0 means unknown; such a message is new only if its term is.
+     */
     boolean isNews(long term, long sentAtNanos) {
         long sent = sentAtNanos == 0 ? Progress.NEVER : sentAtNanos;
         if (term > newestTerm) {
@@ -71,11 +78,16 @@ final class Following {
         }
         long prevIndex = request.prev().index();
         if (prevIndex < log.commitIndex()) {
+            // Committed entries always match the leader's (§5.4.3). Tell the leader to continue after them.
             acknowledge(request.from(), log.commitIndex(), request.readRound(), request.sentAtNanos());
         } else if (log.contains(request.prev())) {
+            // The consistency check passed: the same index and term imply identical logs up to that entry. Without it,
+            // new entries could follow a different history (Log Matching, §5.3).
             appendNew(request, now);
             long lastNew = prevIndex + request.entries().size();
             verified(lastNew);
+            // Entries after this request may be left over from a deposed leader, and must not be committed whatever the
+            // leader's commit index is (figure 2, rule 5).
             commitTo(Math.min(request.leaderCommit(), lastNew));
             server.incoming.abandonIfUseless();
             acknowledge(request.from(), lastNew, request.readRound(), request.sentAtNanos());
@@ -91,8 +103,9 @@ final class Following {
     }
 
     /**
-     * Entries that are already here are kept, so that a stale or repeated message never shortens the log; from the
-     * first one that differs on, the leader's replace ours.
+     * Appends the entries that the log lacks, after removing any that conflict with them (figure 2, rules 3 and 4).
+     * Matching entries must be kept: otherwise a delayed request would remove entries that this member has already
+     * acknowledged, and that the leader may have committed (§5.3).
      */
     private void appendNew(AppendEntries request, long now) {
         long expected = request.prev().index();
@@ -109,7 +122,7 @@ final class Following {
         }
     }
 
-    /** Notes that the log is the leader's up to {@code index}. */
+    /** Records that this log matches the current leader's log up to {@code index}. */
     void verified(long index) {
         verifiedIndex = verifiedTerm == server.term() ? Math.max(verifiedIndex, index) : index;
         verifiedTerm = server.term();
@@ -119,7 +132,7 @@ final class Following {
         return verifiedTerm == server.term() ? verifiedIndex : 0;
     }
 
-    /** What was acknowledged while it did not count is acknowledged once more. */
+    /** Repeats the acknowledgment after a repair, because the leader may not have counted the earlier ones. */
     void acknowledgeAgain() {
         acknowledge(server.leader(), Math.min(verifiedIndex(), log.lastIndex()), 0, 0);
     }
@@ -130,19 +143,24 @@ final class Following {
         }
     }
 
-    /** Success is told when it is durable, which may be at once. */
+    /** Queues an acknowledgment of the entries up to {@code index}. It is sent once they are synced. */
     void acknowledge(long leader, long index, long readRound, long sentAtNanos) {
         AppendEntriesReply previous = acknowledgement;
         long highest = index;
         long round = readRound;
-        if (previous != null && previous.term() == server.term()) { // Else nobody leads any more who waits for it.
+        // Merge acknowledgments only within one term: a match with the previous leader's log does not imply a match
+        // with the new leader's log.
+        if (previous != null && previous.term() == server.term()) {
             highest = Math.max(previous.index(), index);
             round = Math.max(previous.readRound(), readRound);
         }
         acknowledgement = reply(leader, true, highest, EntryId.ZERO, round, sentAtNanos);
     }
 
-    /** Lets the acknowledgement of this step go. */
+    /**
+     * Sends the queued acknowledgment as soon as its entries are durable. The leader counts it toward a commit, so if
+     * it were sent earlier, a crash could lose a committed entry (figure 2, dissertation §3.8).
+     */
     void flush() {
         AppendEntriesReply reply = acknowledgement;
         if (reply == null) {
@@ -184,7 +202,8 @@ final class Following {
                 () -> "the leader expects entries up to " + heartbeat.commitIndex()
                         + " to be on this member, whose log ends at " + log.lastIndex()
                         + ": acknowledged entries were lost, or two members share the id " + self);
-        // The leader may rely on what this member once acknowledged, and has lost since.
+        // The leader limits the commit index to the entries that this member has acknowledged. In repair mode those may
+        // be lost, so commit only entries that were compared with the leader's log since the restart.
         long agreed = server.repair.isNeeded() ? verifiedIndex() : heartbeat.commitIndex();
         commitTo(Math.min(Math.min(heartbeat.commitIndex(), agreed), log.lastIndex()));
         boolean quiet = news ? server.quiet.follow(heartbeat, now) : server.quiet.isQuiet();

@@ -10,25 +10,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Proposals on their way from followers to the leader. A message that arrives twice is recognised by its number and
- * dropped; a refusal is only told by a member that certainly did not append the proposals.
+ * Forwards proposals from followers to the leader, which drops duplicate messages by their number. A member rejects a
+ * proposal only if it certainly never appended it. A rejected proposal is retried, so a wrong rejection would apply the
+ * command twice.
  *
- * <p>What is appended is meant for the leader of the present term, so what was heard in earlier ones only matters for
- * refusals, and may be forgotten by who keeps silent about those terms from then on.
+ * <p>A leader appends only proposals that are addressed to its current term. Records of earlier terms are needed only
+ * for rejections, so a member may discard them if it no longer responds to messages for those terms.
  */
 final class ForwardedProposals {
-    /** From so many lives of senders on those of earlier terms are forgotten. */
+    /** The number of tracked sender process runs at which the records of earlier terms are discarded. */
     private static final int MANY_LIVES = 256;
 
-    /** After so many in one term, each a restart of some follower, the leader lets another term begin. */
+    /** The maximum number of sender process runs in one term. The leader then steps down, to bound its memory. */
     private static final int MAX_LIVES = 16_384;
 
     private final RaftServer server;
     private final long life;
-    /**
-     * What this member appended as leader of this term or a later one is known: it led it in this life, if at all, and has
-     * not forgotten since.
-     */
+    /** The first term from which this member has a complete record of the forwarded proposals that it appended. */
     private long knownFromTerm;
 
     private final SortedMap<Long, Heard> heard = new TreeMap<>();
@@ -37,7 +35,7 @@ final class ForwardedProposals {
     private List<Entry> outgoing = new ArrayList<>();
     private long nextNumber = 1;
 
-    /** The newest message of one life that this member took as leader. */
+    /** The newest message that this member accepted, as leader, from one process run of a follower. */
     private record Heard(long number, long term) {}
 
     ForwardedProposals(RaftServer server, long life, Restored restored) {
@@ -51,7 +49,7 @@ final class ForwardedProposals {
         outgoing.add(proposal);
     }
 
-    /** Sends what this step collected, to the leader of now. */
+    /** Sends the proposals of this step to the leader, or rejects them if no other member is known to be the leader. */
     void flush() {
         if (outgoing.isEmpty()) {
             return;
@@ -91,7 +89,7 @@ final class ForwardedProposals {
         } else if (message.leaderTerm() < knownFromTerm) {
             return;
         }
-        // Whoever has no part in the group will not be told what becomes of an entry.
+        // Reject proposals from non-members: they do not receive the log, so they would never learn the result.
         boolean answers = server.configuration().contains(message.from());
         Refusal refusal = Refusal.NOT_LEADER;
         List<Long> refused = new ArrayList<>();

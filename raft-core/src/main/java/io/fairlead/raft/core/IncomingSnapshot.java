@@ -10,8 +10,8 @@ import io.fairlead.raft.message.SnapshotMeta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving half of §7: a leader's snapshot on its way into this member, in place of entries that no log has any more.
- * It is offered, fetched, and installed in the state machine; then the log begins behind it. One at a time.
+ * Handles InstallSnapshot on a follower (§7, figure 13). The leader offers a snapshot; this member fetches it, restores
+ * its state machine, and restarts its log after it. Only one snapshot is in progress at a time.
  */
 final class IncomingSnapshot {
     private final RaftServer server;
@@ -34,7 +34,9 @@ final class IncomingSnapshot {
         return snapshot != null;
     }
 
-    /** While the state machine is being replaced, nothing may be handed to it. */
+    /**
+     * Returns whether the state machine is being restored from a snapshot. No entries may be applied until that ends.
+     */
     boolean isReplacingState() {
         return installing;
     }
@@ -59,9 +61,9 @@ final class IncomingSnapshot {
         } else if (isComing(offered.id()) && (installing || from == offer.from())) {
             reply(offer.from(), offered.id(), Status.FETCHING);
         } else if (!installing) {
-            // A snapshot without this member in its configuration is taken as well: the entry that adds it, or adds it
-            // again, may follow the snapshot and wait for this member's acknowledgement to be committed. One that is
-            // under way already is fetched from who offers it now: the other may be dead.
+            // Accept the snapshot even if its configuration lacks this member: the entry that adds the member may come
+            // later, and may need its acknowledgment to commit. If another leader offered the same snapshot before,
+            // switch to the new sender, because the previous one may be down.
             snapshot = offered;
             from = offer.from();
             server.outbox.fetchSnapshot(from, offered);
@@ -76,7 +78,10 @@ final class IncomingSnapshot {
         server.send(new InstallSnapshotReply(self, to, server.term(), snapshotId, status, 0));
     }
 
-    /** What a former leader offered may have come as entries since; whoever waits for it must not stand for election. */
+    /**
+     * Cancels the fetch if the snapshot's entries have arrived by replication. A fetch from a dead leader would
+     * otherwise keep this member from campaigning.
+     */
     void abandonIfUseless() {
         SnapshotMeta useless = snapshot;
         if (useless != null && !installing && log.contains(useless.lastIncluded())) {
@@ -85,11 +90,12 @@ final class IncomingSnapshot {
         }
     }
 
-    /** The snapshot is here, whole and durable. */
+    /** Starts installing a snapshot that has been fetched completely and is durable. */
     void onReceived(SnapshotMeta received) {
         if (!isComing(received.id()) || installing) {
             return;
         }
+        // If the log has caught up during the fetch, installing the snapshot could undo applied entries (§7).
         if (received.lastIncluded().index() <= log.commitIndex()) {
             snapshot = null;
             return;
@@ -98,7 +104,7 @@ final class IncomingSnapshot {
         server.outbox.installSnapshot(received);
     }
 
-    /** The snapshot cannot be had, or is not good. */
+    /** Reports to the leader that a snapshot could not be fetched or is corrupt. */
     void onFailed(long snapshotId) {
         if (isComing(snapshotId) && !installing) {
             snapshot = null;
@@ -108,7 +114,11 @@ final class IncomingSnapshot {
         }
     }
 
-    /** The state machine is at the snapshot: so is the log, unless it already goes on behind it. */
+    /**
+     * Updates the log after the state machine was restored from a snapshot. A log that contains the snapshot's last
+     * entry is kept, because this member may have acknowledged later entries. Any other log is too short or conflicts
+     * with the snapshot, and is discarded (figure 13, rules 6 and 7).
+     */
     void onInstalled(SnapshotMeta installed, long now) {
         snapshot = null;
         installing = false;

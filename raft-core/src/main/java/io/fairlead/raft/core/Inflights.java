@@ -1,18 +1,18 @@
 package io.fairlead.raft.core;
 
 /**
- * The AppendEntries under way to one follower: their last indexes and sizes, oldest first.
+ * The window of AppendEntries messages in flight to one follower: their last indexes and sizes, oldest first.
  *
- * <p>How many may be under way adapts itself. Answers that take much longer than the quickest ones say that messages
- * queue up somewhere, so fewer and fuller ones do as well; a window that fills up although answers are quick is too
- * small for the way to the follower. So a slow disk gets large batches, and a long line is kept full.
+ * <p>The window size adapts. Round trips far above the minimum mean that messages are queuing, so the window shrinks.
+ * If it fills while round trips are short, it grows. A slow disk therefore gets fewer and larger batches, and a
+ * high-latency link stays fully used.
  */
 final class Inflights {
-    /** Fewer would leave a follower idle while its answer is on its way. */
+    /** The minimum window size. A smaller window would leave the follower idle while its response is in transit. */
     static final int SMALLEST_WINDOW = 4;
-    /** Answers that take longer than so many of the quickest ones have waited in a queue. */
+    /** A round trip that exceeds the minimum by this factor indicates queuing. */
     private static final int QUEUED = 3;
-    /** With each answer the quickest one is forgotten by this part, so that a way that becomes longer is learnt. */
+    /** Each response raises the minimum round trip by 1/128, so that the estimate adapts if the link gets slower. */
     private static final int FORGETTING = 128;
 
     private final long[] lastIndexes;
@@ -35,7 +35,7 @@ final class Inflights {
         this.window = Math.min(2 * SMALLEST_WINDOW, maxMessages);
     }
 
-    /** Tells if nothing more may be sent now; the last message may overshoot the byte limit. */
+    /** Returns whether the message or byte limit is reached. The last message may exceed the byte limit. */
     boolean isFull() {
         return count >= window || bytes >= maxBytes;
     }
@@ -50,7 +50,7 @@ final class Inflights {
         wasFull |= count == window;
     }
 
-    /** Everything up to {@code index} has arrived. */
+    /** Removes the messages that are acknowledged up to {@code index}, and adapts the window size. */
     void freeTo(long index, long now) {
         long tookNanos = -1;
         while (count > 0 && lastIndexes[head] <= index) {
@@ -67,7 +67,8 @@ final class Inflights {
     private void adapt(long tookNanos, long index) {
         quickestNanos = Math.min(quickestNanos + quickestNanos / FORGETTING, Math.max(1, tookNanos));
         if (tookNanos > QUEUED * quickestNanos) {
-            if (index > calmUntilIndex) { // Once for all that is under way: the others have waited in the same queue.
+            // Shrink only once for all messages in flight, because they have waited in the same queue.
+            if (index > calmUntilIndex) {
                 window = Math.max(Math.min(SMALLEST_WINDOW, lastIndexes.length), window / 2);
                 calmUntilIndex = count == 0 ? index : lastIndexes[(head + count - 1) % lastIndexes.length];
             }
@@ -93,7 +94,7 @@ final class Inflights {
         return bytes;
     }
 
-    /** How many messages may be under way at present. */
+    /** Returns the current limit on the number of messages in flight. */
     int window() {
         return window;
     }

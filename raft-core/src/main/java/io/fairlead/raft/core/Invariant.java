@@ -2,7 +2,7 @@ package io.fairlead.raft.core;
 
 import java.util.function.Supplier;
 
-/** Always-on checks of what must hold if this code is right. */
+/** Assertions that are always enabled. A failure stops the member before it can spread incorrect state. */
 final class Invariant {
     private Invariant() {}
 
@@ -13,14 +13,14 @@ final class Invariant {
         }
     }
 
-    /** The same for messages that are put together: that is done on failure only, for the hot path. */
+    /** Checks a condition, and builds the error message only if the check fails. */
     static void check(boolean condition, Supplier<String> rule) {
         if (!condition) {
             throw new InvariantViolation(rule.get());
         }
     }
 
-    /** Requires that both are the same; formats on failure only, too. */
+    /** Requires two values to be equal. Allocates nothing unless the check fails. */
     static void checkEqual(String name, long value, String otherName, long other) {
         if (value != other) {
             throw new InvariantViolation(name + "=" + value + " must be " + otherName + "=" + other);

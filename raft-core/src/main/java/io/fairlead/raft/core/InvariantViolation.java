@@ -1,6 +1,6 @@
 package io.fairlead.raft.core;
 
-/** A rule of the protocol does not hold on this member: it must stop and keep its files. Nothing may catch and go on. */
+/** Thrown when a Raft invariant is violated. The member must stop and keep its files; never catch this and continue. */
 public final class InvariantViolation extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

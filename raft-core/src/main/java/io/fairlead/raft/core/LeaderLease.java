@@ -3,13 +3,15 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.Configuration;
 
 /**
- * Until when a leader may answer reads without asking anybody (dissertation §6.4.1). A voter whose configuration has
- * leases promises, with each answer, to elect nobody for an election timeout, and keeps the promise across its own
- * restart; the promise began after the question was sent, so that moment, on the leader's own clock, is what counts.
- * All members of a group must use the same election timeout.
+ * The lease that lets a leader serve reads without contacting a quorum (dissertation §6.4.1). With each response, a
+ * voter promises to reject other candidates for one election timeout, even if it restarts. All members must use the
+ * same election timeout.
+ *
+ * <p>The lease counts from the time at which the leader <em>sent</em> the request. If it counted from the response, it
+ * could outlast the promise, and reads could miss the writes of a new leader.
  */
 final class LeaderLease {
-    /** What of the promise is used; the rest is for clocks that run at different rates. */
+    /** The lease duration, as a percentage of the election timeout. The remainder allows for clock drift. */
     private static final int PERCENT = 85;
 
     private final RaftServer server;
@@ -23,8 +25,8 @@ final class LeaderLease {
     }
 
     /**
-     * No lease for the rest of the term: somebody was told to campaign, which no promise holds up, and even if the
-     * transfer is given up the message may still be on its way.
+     * Disables the lease for the rest of the term. A leadership transfer needs this even if it is canceled, because its
+     * TimeoutNow message may still arrive and start an election that ignores leases.
      */
     void giveUp() {
         givenUp = true;
@@ -34,7 +36,7 @@ final class LeaderLease {
         return givenUp;
     }
 
-    /** Tells if nobody else can have been elected by now. A clock that goes back proves nothing any more. */
+    /** Returns whether the lease is valid. Disables the lease if the clock has gone backward. */
     boolean isValid(long now) {
         if (now < lastNow) {
             giveUp();
@@ -43,7 +45,7 @@ final class LeaderLease {
         return remainingNanos(now) > 0;
     }
 
-    /** How long the lease still lasts; 0 or less if it does not. */
+    /** Returns the remaining time of the lease, or a value of 0 or less if there is no valid lease. */
     long remainingNanos(long now) {
         Configuration configuration = server.configuration();
         if (givenUp || !configuration.leaderLease() || !leadership.isReady()) {

@@ -5,16 +5,19 @@ import io.fairlead.raft.message.Refusal;
 import java.util.List;
 
 /**
- * The reads that a leader answers, its own and those of others: by its lease, or in rounds (dissertation §6.4).
+ * Serves linearizable reads on the leader, from its lease or with ReadIndex rounds (dissertation §6.4).
  *
- * <p>A round that follows closely on another asks only the quorum that confirmed that one, since nobody waits for the answers of the
- * others. They get the next heartbeat early instead, which asks all for whatever round waits by then.
+ * <p>A round that closely follows another contacts only the quorum that confirmed the previous one. In case one of
+ * those members fails, the next heartbeat is sent early; it asks all peers to confirm the pending round.
  */
 final class LeaderReads {
-    /** Rounds follow closely if so many would fit into a heartbeat interval; with fewer, early heartbeats cost what is spared. */
+    /**
+     * The rate of read rounds, per heartbeat interval, from which only a quorum is contacted. At lower rates, the early
+     * heartbeats would cost more than is saved.
+     */
     private static final int BUSY_ROUNDS_A_BEAT = 50;
 
-    /** That part of a heartbeat interval is the most that a read loses if one who was asked does not answer. */
+    /** If a contacted peer does not respond, a read is delayed by at most the heartbeat interval divided by this. */
     private static final int SPARED_FOR_PART_OF_BEAT = 10;
 
     private final RaftServer server;
@@ -35,22 +38,22 @@ final class LeaderReads {
         return lease;
     }
 
-    /** The newest round; messages sent from now on confirm it. */
+    /** Returns the number of the newest read round. Responses to messages that are sent from now on confirm it. */
     long currentRound() {
         return rounds.current();
     }
 
-    /** Tells if nobody reads. */
+    /** Returns whether no reads are pending. */
     boolean isIdle() {
         return rounds.isIdle();
     }
 
-    /** The round that waits for answers; 0 if nobody waits. */
+    /** Returns the read round that is waiting for responses, or 0 if there is none. */
     long awaitedRound() {
         return rounds.isWaitingForAnswers() ? rounds.current() : 0;
     }
 
-    /** Answers a read at once if a lease allows it, else registers it; {@code peer} is this member for its own. */
+    /** Serves a read from the lease, or queues it for the next round. For a local read, {@code peer} is this member. */
     void read(long peer, long id, long now) {
         if (lease.isValid(now)) {
             answer(peer, id, server.log.commitIndex());
@@ -59,7 +62,10 @@ final class LeaderReads {
         }
     }
 
-    /** Begins a round if reads wait and none is under way: not before an entry of this term is committed. */
+    /**
+     * Starts a ReadIndex round if reads are queued and no round is in flight. The leader must first commit an entry of
+     * its own term. Until then its commit index may lag, and a read could miss a completed write (§8).
+     */
     void beginRound(long now) {
         if (!leadership.isReady() || !rounds.begin(server.log.commitIndex())) {
             return;
@@ -76,7 +82,7 @@ final class LeaderReads {
         release(now);
     }
 
-    /** Answers the reads of the round under way if a quorum has confirmed it. */
+    /** Completes the reads of the current round if a quorum has confirmed it. */
     void release(long now) {
         List<ReadRounds.Read> confirmed = rounds.takeConfirmed(server.configuration(), this::ackedRoundOf);
         if (confirmed.isEmpty()) {
@@ -108,7 +114,7 @@ final class LeaderReads {
         }
     }
 
-    /** Fails what still waits: a former leader must not answer it. */
+    /** Rejects all pending reads when leadership ends, because a former leader could return stale data. */
     void refuseAll() {
         for (ReadRounds.Read read : rounds.takeAll()) {
             if (read.peer() == self) {

@@ -15,18 +15,18 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader does in its term: it replicates its log, commits by counting, confirms reads, and makes sure that it
- * still leads (§5.3, §5.4, dissertation §6.4). Dropped as a whole when the leadership ends.
+ * The state and duties of a leader for one term: replicating the log, committing entries, confirming reads, and
+ * checking that it still has a quorum (§5.3, §5.4, dissertation §6.2). Discarded when the leader steps down.
  */
 final class Leadership {
     /**
-     * How many shortest election timeouts a quorum may be silent before the leader gives up: as long as a follower may
-     * wait before it looks for another, so that a stall of the whole machine does not unseat a leader that nobody
-     * replaces.
+     * The number of minimum election timeouts without a quorum after which the leader steps down. It equals a
+     * follower's longest timeout, so that a pause of the whole machine does not depose a leader that no follower would
+     * replace.
      */
     private static final int QUORUM_SILENCE_TIMEOUTS = 2;
 
-    /** For how many election timeouts a member that was removed may need to hear of it. */
+    /** The number of election timeouts for which the leader keeps trying to notify a removed member. */
     private static final int FAREWELL_TIMEOUTS = 4;
 
     private final RaftServer server;
@@ -68,13 +68,15 @@ final class Leadership {
         if (termStartIndex == 1) {
             found(now);
         } else {
+            // Only an entry of this term can commit those of earlier terms (§5.4.2). Without the no-op, they and all
+            // reads would have to wait for the next write (§8).
             append(Entry.noOp());
         }
     }
 
     /**
-     * The first entry of all says who the members are, so that whoever has the log knows it, whatever he was started
-     * with.
+     * Appends the configuration as the first log entry, so that all members use it regardless of their startup
+     * settings.
      */
     private void found(long now) {
         Entry entry = Entry.proposal(
@@ -86,8 +88,8 @@ final class Leadership {
     }
 
     /**
-     * Keeps the progress of those who stay and starts that of newcomers. Those who go are kept until they know it; one
-     * who comes back may have another disk, so nothing is taken over.
+     * Updates the tracked peers after a configuration change. A removed peer is kept until it has been notified. A peer
+     * that is added again starts with new progress, because its disk may have been replaced.
      */
     void configurationChanged(long now) {
         Configuration configuration = server.configuration();
@@ -126,12 +128,12 @@ final class Leadership {
         return heartbeatDeadline;
     }
 
-    /** When there is something to do, if nothing happens before. */
+    /** Returns the time of the next heartbeat, transfer timeout or commit notification. */
     long nextDeadline() {
         return Math.min(heartbeatDeadline, Math.min(transfer.deadline(), notices.deadline()));
     }
 
-    /** Somebody at a peer waits until that knows {@code index} to be committed. */
+    /** Records that a request on {@code peer} is waiting for {@code index} to be committed. */
     void awaitsCommit(long peer, long index) {
         Progress progress = progressOf(peer);
         if (progress != null) {
@@ -143,24 +145,24 @@ final class Leadership {
         return uncommittedBytes;
     }
 
-    /** Tells if an entry of this term is committed: only then is the commit index known to be current (§8). */
+    /** Returns whether an entry of this term is committed. Only then is the commit index known to be current (§8). */
     boolean isReady() {
         return log.commitIndex() >= termStartIndex;
     }
 
-    /** Nobody is served before a quorum has answered what is sent from now on; the next heartbeat is due at once. */
+    /** Sends heartbeats immediately, and rejects proposals until a quorum has responded. Used after a process pause. */
     void confirmFrom(long now) {
         quiet.wake(now);
         confirmedFrom = now;
         speakAt(now);
     }
 
-    /** The next heartbeats are due then, or earlier. */
+    /** Schedules the next heartbeat for no later than {@code time}. */
     void speakAt(long time) {
         heartbeatDeadline = Math.min(heartbeatDeadline, time);
     }
 
-    /** Appends a proposal, or says why not. */
+    /** Appends a proposal to the log and returns {@code NONE}, or returns the reason for rejecting it. */
     Refusal propose(Entry proposal) {
         if (transfer.isPending()) {
             return Refusal.TRANSFER_IN_PROGRESS;
@@ -176,7 +178,9 @@ final class Leadership {
         return Refusal.NONE;
     }
 
-    /** Tells if a quorum has answered since this process stood still. */
+    /**
+     * Returns whether a quorum has responded since the last process pause, and if so clears the record of the pause.
+     */
     boolean isConfirmed() {
         if (confirmedFrom != Progress.NEVER && lastQuorumContact() >= confirmedFrom) {
             confirmedFrom = Progress.NEVER;
@@ -189,7 +193,10 @@ final class Leadership {
         uncommittedBytes += entry.payloadLength();
     }
 
-    /** Every heartbeat interval: check that a quorum still listens, then speak. */
+    /**
+     * Checks that a quorum still responds, and sends heartbeats. Without this check (check-quorum), a partitioned
+     * leader would keep its clients waiting for writes that it can never commit (dissertation §6.2).
+     */
     void onHeartbeatTimeout(long now) {
         boolean late = now - heartbeatDeadline > settings.electionTimeoutNanos() / 2;
         heartbeatDeadline = nextBeat(now);
@@ -214,12 +221,15 @@ final class Leadership {
         }
     }
 
-    /** All leaders of a node speak at the same moments of its clock, so that their heartbeats can travel together. */
+    /** Returns the next multiple of the heartbeat interval, so that the heartbeats of all groups can be batched. */
     private long nextBeat(long now) {
         return now - Math.floorMod(now, settings.heartbeatIntervalNanos()) + settings.heartbeatIntervalNanos();
     }
 
-    /** A removed member is told once: when it has the entry that removes it and has heard of its commitment. */
+    /**
+     * Returns whether a removed peer can be dropped: it was sent the commit of its removal, or its grace period is
+     * over. The first call after that commit starts the grace period.
+     */
     private boolean isGone(Progress progress, long now) {
         if (!progress.isLeaving() || progress.leavesAt > log.commitIndex()) {
             return false;
@@ -230,6 +240,8 @@ final class Leadership {
     }
 
     void heartbeat(Progress progress, long now) {
+        // A heartbeat has no consistency check. A commit index above matchIndex could make the follower commit entries
+        // that are left over from a deposed leader (§5.3).
         long commit = Math.min(progress.matchIndex(), log.commitIndex());
         progress.commitSent = Math.max(progress.commitSent, commit);
         server.send(new Heartbeat(
@@ -242,25 +254,25 @@ final class Leadership {
                 quiet.quietLife()));
     }
 
-    /** The time stamp 0 says that no answer is wanted, so a real one is never 0. */
+    /** Returns a send time that is never 0, because 0 in a message means that no response is wanted. */
     static long stamp(long now) {
         return now == 0 ? 1 : now;
     }
 
     /**
-     * The latest moment at which a quorum was certainly listening; far in the future if it is this member. Who has lost
-     * what it promised listens, but makes no quorum: nothing would ever be committed.
+     * Returns the latest send time that a quorum has acknowledged; far in the future if this member alone is a quorum.
+     * Peers that may have lost a vote are excluded, because they cannot help to commit.
      */
     long lastQuorumContact() {
         return reachedByQuorum(progress -> progress.countingContactNanos);
     }
 
-    /** For how long the responses of a quorum have been missing. */
+    /** Returns the time since responses from a quorum last arrived, in nanoseconds. */
     long quorumSilence(long now) {
         return now - Math.min(now, reachedByQuorum(progress -> progress.countingArrivalNanos));
     }
 
-    /** The part of that time which recent latency does not explain. */
+    /** Returns the time without responses from a quorum, minus an allowance for recent network latency. */
     long quorumOverdueNanos(long now) {
         return quorumSilence(now) - latency.extensionNanos();
     }
@@ -314,7 +326,7 @@ final class Leadership {
             return;
         }
         if (quiet.isSilent()) {
-            quiet.wake(now); // The follower got an old message, and may listen again.
+            quiet.wake(now); // The follower received a delayed message, and may expect heartbeats again.
         }
         progress.heard(reply.sentAtNanos(), reply.readRound(), reply.unsyncedNanos(), reply.standing(), now);
         if (!reply.success()) {
@@ -368,7 +380,13 @@ final class Leadership {
         }
     }
 
-    /** Commits what a quorum has on disk, if it is of this term (§5.4.2). */
+    /**
+     * Commits the highest entry that a quorum has on disk, if that entry is from the current term.
+     *
+     * <p>An entry from an earlier term is not safe merely because a majority has it. A candidate whose log ends in a
+     * later term can still win and overwrite it (§5.4.2, figure 8). Once a majority has an entry of the current term,
+     * no such candidate can win, and all preceding entries are committed with it.
+     */
     void advanceCommit(long now) {
         long index = Quorum.reached(server.configuration(), this::matchIndexOf);
         long before = log.commitIndex();
@@ -383,7 +401,7 @@ final class Leadership {
         membership.onCommitted(now);
     }
 
-    /** Tells if more would be committed if all that this member has were on its disk. */
+    /** Returns whether the leader's own pending sync is all that keeps a quorum from having more entries. */
     boolean lacksOnlyOwnDisk() {
         return log.durableIndex() < log.lastIndex()
                 && Quorum.reached(
@@ -392,7 +410,11 @@ final class Leadership {
                         > log.commitIndex();
     }
 
-    /** What a member has on disk and may count; the leader counts itself like any other (dissertation §10.2.1). */
+    /**
+     * Returns the last index of a member that counts toward a commit. The leader writes in parallel with its followers,
+     * and counts only its synced entries. Otherwise its crash could leave a committed entry on a minority (dissertation
+     * §10.2.1).
+     */
     private long matchIndexOf(long id) {
         if (id == settings.memberId()) {
             return log.durableIndex();
@@ -401,7 +423,9 @@ final class Leadership {
         return progress == null ? 0 : progress.acknowledgedIndex();
     }
 
-    /** Sends every peer what it lacks and may be sent; ends every step of a leader. */
+    /**
+     * Sends pending entries, read confirmations and commit notifications. Called at the end of every step of a leader.
+     */
     void replicate(long now) {
         quiet.check(now);
         reads.beginRound(now);
@@ -411,14 +435,17 @@ final class Leadership {
         notices.send(peers, now);
     }
 
-    /** The leadership is over. */
+    /** Ends the pending reads, leadership transfer and membership change when this member stops being the leader. */
     void end() {
         reads.refuseAll();
         transfer.onLeadershipEnded();
         membership.onLeadershipEnded();
     }
 
-    /** The smallest index that an active peer, not hopelessly far behind {@code limit}, still needs. */
+    /**
+     * Returns the highest index, up to {@code limit}, that the peers no longer need. Peers that are unresponsive or
+     * very far behind are ignored.
+     */
     long neededByPeers(long limit, long now) {
         long needed = limit;
         for (Progress progress : peers) {

@@ -5,7 +5,7 @@ import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.TimeoutNow;
 import java.util.function.Predicate;
 
-/** Hands this member's leadership to another voter (dissertation §3.10). At most one transfer at a time. */
+/** Transfers leadership to another voter (dissertation §3.10). Only one transfer runs at a time. */
 final class LeadershipTransfer {
     private final RaftServer server;
     private final Leadership leadership;
@@ -33,10 +33,10 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Begins, or says why not. The same target again changes nothing, another one replaces the first, and this member
-     * itself as target ends what is under way.
+     * Starts a leadership transfer, or reports why it is rejected. A new target replaces a pending one, and the same
+     * target changes nothing. Naming this member cancels a pending transfer.
      *
-     * @param wanted the target; 0 for the fittest
+     * @param wanted the ID of the target, or 0 to choose the best voter
      */
     void start(long newChange, long wanted, long now) {
         long self = server.settings.memberId();
@@ -73,7 +73,10 @@ final class LeadershipTransfer {
         server.outbox.changeEnded(change, refusal, why);
     }
 
-    /** The fittest voter; if nobody has said yet how it stands, as after an election, one that may turn out to be whole. */
+    /**
+     * Returns the best responsive voter with intact data, or 0. Falls back to a voter whose repair state is not known
+     * yet, as is the case right after an election.
+     */
     private long best(long now) {
         Configuration configuration = server.configuration();
         Predicate<Progress> heard = progress -> leadership.hasContact(progress.peer, now);
@@ -84,7 +87,7 @@ final class LeadershipTransfer {
         return best == null ? 0 : best.peer;
     }
 
-    /** As soon as the target has the whole log it is told to campaign. */
+    /** Sends TimeoutNow once the target has the entire log. With fewer entries, it could lose the election. */
     void onProgress() {
         if (!isPending() || sent) {
             return;
@@ -92,12 +95,14 @@ final class LeadershipTransfer {
         Progress progress = leadership.progressOf(target);
         if (progress != null && progress.isWhole() && progress.matchIndex() == server.log.lastIndex()) {
             sent = true;
+            // Voters ignore leader stickiness in this election, so the lease no longer prevents stale reads
+            // (dissertation §6.4.1).
             leadership.reads().lease().giveUp();
             server.send(new TimeoutNow(server.settings.memberId(), target, server.term()));
         }
     }
 
-    /** A target that has no vote any more cannot take over. */
+    /** Aborts the leadership transfer if the new configuration does not allow the target to lead. */
     void onConfigurationChanged() {
         if (isPending() && !Successor.mayLead(server.configuration(), target)) {
             end(Refusal.REMOVED, "member " + target + " is no longer a voter");
@@ -110,7 +115,7 @@ final class LeadershipTransfer {
         }
     }
 
-    /** This member no longer leads: whoever won, the transfer is over. */
+    /** Completes a pending transfer when this member stops being the leader, regardless of which member takes over. */
     void onLeadershipEnded() {
         if (isPending()) {
             end(Refusal.NONE, "leadership was transferred");

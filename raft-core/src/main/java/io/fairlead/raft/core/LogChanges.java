@@ -7,13 +7,13 @@ import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.EntryKind;
 import io.fairlead.raft.message.SnapshotMeta;
 
-/** The ways in which the log changes, and with it the configuration in force. */
+/** Appends to, truncates and resets the log, and keeps the active configuration consistent with it. */
 final class LogChanges {
     private final RaftServer server;
     private final ReplicatedLog log;
     private final ConfigurationHistory configurations;
     private final PersistentState persistent;
-    /** The newest configuration that was reported to be committed. */
+    /** The index of the newest configuration that was reported as committed. */
     private long reported;
 
     LogChanges(RaftServer server) {
@@ -23,7 +23,11 @@ final class LogChanges {
         this.persistent = server.persistent;
     }
 
-    /** Appends an entry; a configuration is in force from here on. */
+    /**
+     * Appends an entry. A configuration takes effect immediately (§6). If it took effect only on commit, the leader
+     * could not tell when a majority has stopped using the old one, and so when the next change is safe (dissertation
+     * §4.1).
+     */
     void append(Entry entry, long now) {
         log.append(entry);
         server.repair.onAppended(entry);
@@ -33,7 +37,10 @@ final class LogChanges {
         }
     }
 
-    /** Removes entries that conflict with the leader's, and the configurations among them. */
+    /**
+     * Removes the entries from {@code index} on, and rolls back the configurations among them. Otherwise this member
+     * would count majorities in a configuration that the group never adopted (dissertation §4.1).
+     */
     void truncateFrom(long index, long now) {
         log.truncateFrom(index);
         server.repair.onCut(index - 1);
@@ -43,7 +50,10 @@ final class LogChanges {
         }
     }
 
-    /** Starts the log anew behind an installed snapshot. */
+    /**
+     * Restarts the log after an installed snapshot. The configuration is taken from the snapshot, because this member
+     * will never receive the membership changes that the snapshot replaces (§7).
+     */
     void reset(SnapshotMeta snapshot, long now) {
         log.reset(snapshot.lastIncluded());
         server.repair.onReset();
@@ -54,7 +64,7 @@ final class LogChanges {
         configurationChanged(now);
     }
 
-    /** The commit index moved: tells that the configuration in force is committed, once. */
+    /** Reports the active configuration as committed, once, when the commit index reaches it. */
     void onCommitted() {
         ConfigurationAt inForce = configurations.inForce();
         if (inForce.id().index() > reported && inForce.id().index() <= log.commitIndex()) {

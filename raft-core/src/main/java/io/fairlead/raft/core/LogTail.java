@@ -6,28 +6,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log's newest entries, in memory: a ring that grows and shrinks with them, and knows how many bytes any stretch of
- * it has. The last entry of the tail is the last one of the log; a tail without entries begins behind it.
+ * Caches the newest log entries in a resizable ring buffer, which also gives the byte size of any range. The cache
+ * always ends at the last entry of the log. If it is empty, its first index is the one after that entry.
  */
 final class LogTail {
     private static final int INITIAL_CAPACITY = 256;
-    /** This part of the cache is for entries that nobody is known to need: for whoever comes a little late. */
+    /** Entries that no peer is known to need may use 1/32 of the cache, in case a slightly lagging peer needs them. */
     private static final int RECENT_PART = 32;
 
     private final long cacheBytes;
     private final long recentBytes;
 
     private @Nullable Entry[] ring = new @Nullable Entry[INITIAL_CAPACITY];
-    /** Where each entry ends if they are counted as one stretch of bytes, of which the first begins at {@link #start}. */
+    /** The cumulative byte offset at which each entry ends. The first cached entry begins at {@link #start}. */
     private long[] ends = new long[INITIAL_CAPACITY];
 
     private long start;
     private long first;
     private long last;
-    /** What was handed out last: the disk and the followers mostly want the same entries. */
+    /**
+     * The last slice returned. It is reused, because the log writer and the followers usually need the same entries.
+     */
     private EntrySlice newest = EntrySlice.NONE;
 
-    /** A tail without entries, of a log that ends at {@code last}. */
+    /** Creates an empty cache for a log that ends at index {@code last}. */
     LogTail(long last, long cacheBytes) {
         this.last = last;
         this.first = last + 1;
@@ -35,17 +37,16 @@ final class LogTail {
         this.recentBytes = cacheBytes / RECENT_PART;
     }
 
-    /** The first entry that is in memory. */
+    /** Returns the index of the first entry that is in memory. */
     long first() {
         return first;
     }
 
-    /** The last entry of the log. */
+    /** Returns the index of the last entry of the log. */
     long last() {
         return last;
     }
 
-    /** Adds the entry behind the last one. */
     void add(Entry entry) {
         if (last + 1 - first == ring.length) {
             resize(ring.length * 2);
@@ -55,7 +56,7 @@ final class LogTail {
         ends[slot(last)] = startOf(last) + entry.encodedLength();
     }
 
-    /** Removes the entries from {@code index} on, which may be all, and some before them. */
+    /** Removes the entries from {@code index} on. The index may precede the first cached entry. */
     void truncateFrom(long index) {
         for (long i = Math.max(index, first); i <= last; i++) {
             ring[slot(i)] = null;
@@ -65,7 +66,7 @@ final class LogTail {
         first = Math.min(first, index);
     }
 
-    /** Starts anew, without entries, behind {@code index}. */
+    /** Empties the cache, so that the next entry is {@code index + 1}. */
     void reset(long index) {
         Arrays.fill(ring, null);
         newest = EntrySlice.NONE;
@@ -73,9 +74,8 @@ final class LogTail {
         first = index + 1;
     }
 
-    // ------------------------------------------------------------------------------------------- what is handed out
 
-    /** Entries from {@code from} on, about {@code maxBytes} of them, at least one. Immutable. */
+    /** Returns an immutable list of the entries from {@code from} on that fit in {@code maxBytes}, but at least one. */
     List<Entry> entries(long from, int maxBytes) {
         long to = last;
         if (bytes(from, to) > maxBytes) {
@@ -87,7 +87,7 @@ final class LogTail {
         return slice(from, to);
     }
 
-    /** The entries from {@code from} to {@code to}, both included. Immutable. */
+    /** Returns an immutable list of the entries {@code from} to {@code to}, inclusive. */
     List<Entry> slice(long from, long to) {
         if (!newest.is(from, to)) {
             @Nullable Entry[] entries = new @Nullable Entry[(int) (to + 1 - from)];
@@ -99,7 +99,7 @@ final class LogTail {
         return newest;
     }
 
-    /** The encoded bytes of the entries from {@code from} to {@code to}, both included; 0 if there are none. */
+    /** Returns the encoded size of the entries {@code from} to {@code to}, inclusive, or 0 for an empty range. */
     long bytes(long from, long to) {
         return to < from ? 0 : ends[slot(to)] - startOf(from);
     }
@@ -108,27 +108,25 @@ final class LogTail {
         return index <= first ? start : ends[slot(index - 1)];
     }
 
-    // ----------------------------------------------------------------------------------------------- what is let go
 
-    /** Lets go of the entries before {@code index}. */
+    /** Evicts the entries before {@code index}. */
     void dropBefore(long index) {
         while (first < index && first <= last) {
             dropFirst();
         }
     }
 
-    /** Tells if {@link #evict} may have to let go of something: there is more than is kept in any case. */
+    /** Returns whether the cache is large enough that {@link #evict} may remove entries. */
     boolean isCrowded() {
         return bytes(first, last) > recentBytes;
     }
 
     /**
-     * Lets go of the oldest entries: beyond a small part of the cache those that nobody needs, beyond its size all. What
-     * is kept longer than it is needed costs more than its space: a garbage collector that moves what lives moves all of
-     * it.
+     * Evicts the oldest entries. Entries that a peer needs may fill the cache, but others only a small part of it,
+     * because a copying garbage collector spends time on every retained entry.
      *
-     * @param done the last one that may go
-     * @param neededFrom from here on entries are to be sent
+     * @param done the last index that may be evicted
+     * @param neededFrom the first index that a peer still needs
      */
     void evict(long done, long neededFrom) {
         while (first <= done && bytes(first, last) > (first < neededFrom ? recentBytes : cacheBytes)) {
@@ -145,7 +143,7 @@ final class LogTail {
         first++;
     }
 
-    /** How many entries there is room for. */
+    /** Returns the number of slots in the ring buffer. */
     int capacity() {
         return ring.length;
     }

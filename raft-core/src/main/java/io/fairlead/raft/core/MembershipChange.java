@@ -14,25 +14,27 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the membership look as somebody wants it (§6, dissertation §4). New voters come in as learners and catch up
- * first; then a change of at most one voter goes in one step, any other through a joint configuration, which is left as
- * soon as it is committed, by whoever leads then.
+ * Carries out membership changes on the leader (§6, dissertation §4). New voters first catch up as learners. A change
+ * of at most one voter then takes one step. Any other change uses a joint configuration, which the leader at that time
+ * leaves as soon as it is committed.
  */
 final class MembershipChange {
-    /** A newcomer that is silent for so many shortest election timeouts is not waited for any longer. */
+    /**
+     * The number of minimum election timeouts after which an unresponsive new member causes the change to be aborted.
+     */
     private static final int NEWCOMER_PATIENCE = 10;
 
     private final RaftServer server;
     private final Leadership leadership;
     private @Nullable Pending pending;
 
-    /** A change that somebody waits for. */
+    /** A requested membership change that has not finished. */
     private static final class Pending {
         final long id;
         final Configuration before;
         final Configuration target;
         final List<CatchUp> newcomers = new ArrayList<>();
-        /** The step that changes who votes is in the log. */
+        /** Whether the configuration that changes the voters has been appended to the log. */
         boolean decided;
 
         Pending(long id, Configuration before, Configuration target) {
@@ -47,7 +49,16 @@ final class MembershipChange {
         this.leadership = leadership;
     }
 
-    /** Begins, or says why not: one change at a time, by a leader that is ready, and never without a quorum. */
+    /**
+     * Starts a membership change, or reports why it is rejected. Two of the checks are safety rules:
+     *
+     * <ul>
+     *   <li>Only one change runs at a time. Configurations that are two changes apart can have disjoint majorities
+     *       (dissertation §4.1).
+     *   <li>The leader must have committed an entry of its term. Otherwise an earlier leader's uncommitted change could
+     *       still win an election with a disjoint majority (Ongaro's 2015 correction to dissertation §4.1).
+     * </ul>
+     */
     void start(long changeId, Configuration target, long expectedVersion, long now) {
         ConfigurationAt current = server.configurations.inForce();
         if (expectedVersion >= 0 && expectedVersion != current.id().index()) {
@@ -87,13 +98,13 @@ final class MembershipChange {
                 .noneMatch(member -> target.voters().contains(member.id()) && member.priority() > 0);
     }
 
-    /** Tells if the configuration is about to change. */
+    /** Returns whether a membership change is in progress, including one that a previous leader started. */
     boolean isUnderWay() {
         ConfigurationAt current = server.configurations.inForce();
         return pending != null || current.configuration().isJoint() || isOpen(current);
     }
 
-    /** Tells if it may yet be taken back; the one that a group is founded with changes nothing. */
+    /** Returns whether a configuration is an uncommitted change. The initial configuration is not a change. */
     private boolean isOpen(ConfigurationAt at) {
         return at.id().index() > 1 && !isCommitted(at);
     }
@@ -103,8 +114,8 @@ final class MembershipChange {
     }
 
     /**
-     * Tells if the change would stop the group now: a quorum of those who vote now must agree to it, and one of those
-     * who vote then must carry on. Newcomers prove themselves by catching up.
+     * Returns an error message if the current or the target voters lack a responsive quorum, otherwise null. New
+     * members are assumed to be responsive, because they must catch up before they vote.
      */
     private @Nullable String missingQuorum(Configuration current, Configuration target, long now) {
         String missing = missingQuorum(current.voters(), current, now);
@@ -141,7 +152,7 @@ final class MembershipChange {
         advance(now);
     }
 
-    /** Looks whether the newcomers have caught up; if all have, they get their votes. */
+    /** Promotes the new members to voters if all have caught up, or aborts the change if one of them has failed. */
     void advance(long now) {
         Pending change = pending;
         if (change == null || change.decided) {
@@ -170,7 +181,10 @@ final class MembershipChange {
         }
     }
 
-    /** Whoever has caught up may still fail: until it votes nobody needs it, and everybody would wait. */
+    /**
+     * Returns the reason to stop waiting for a new member, or null. Members that have caught up are checked too,
+     * because one that fails before its promotion could block the change forever.
+     */
     private @Nullable String givenUpBecause(CatchUp newcomer, long patienceNanos, long now) {
         Progress progress = leadership.progressOf(newcomer.member);
         if (progress == null || now - progress.contactNanos > patienceNanos) {
@@ -197,7 +211,12 @@ final class MembershipChange {
         server.changes.append(entry.stamp(server.term(), server.log.lastIndex() + 1), now);
     }
 
-    /** The commit index moved: leave a committed joint configuration; step down if we have no part in it. */
+    /**
+     * Continues the membership change once the active configuration is committed (§6).
+     *
+     * <p>Leaving a joint configuration earlier would let C_old and C_new decide independently. A removed leader also
+     * steps down only now, because until now it might be the only member that can be elected (dissertation §4.2.2).
+     */
     void onCommitted(long now) {
         ConfigurationAt current = server.configurations.inForce();
         if (!isCommitted(current)) {
@@ -223,7 +242,7 @@ final class MembershipChange {
         }
     }
 
-    /** What is under way, in words; null if nothing is. */
+    /** Returns a description of the membership change in progress, or null if there is none. */
     @Nullable String describe() {
         Configuration current = server.configuration();
         if (pending != null && !pending.decided) {
@@ -238,7 +257,7 @@ final class MembershipChange {
                 : null;
     }
 
-    /** The leadership ended: whether the change survives is for the next leader to see. */
+    /** Fails the pending membership request when leadership is lost. The next leader may still complete the change. */
     void onLeadershipEnded() {
         Pending change = pending;
         pending = null;

@@ -20,7 +20,7 @@ import io.fairlead.raft.message.RollCallReply;
 import io.fairlead.raft.message.TimeoutNow;
 import org.jspecify.annotations.Nullable;
 
-/** Brings each message to the part of the member that it is for. */
+/** Routes each incoming message to its handler. */
 final class MessageDispatch {
     private final RaftServer server;
     private final Elections elections;
@@ -86,7 +86,13 @@ final class MessageDispatch {
         }
     }
 
-    /** The leadership that an answer of this term is for; a later term ends it. */
+    /**
+     * Returns the leader state that should handle a response of {@code term}, or null to drop the response (§5.1).
+     *
+     * <p>A higher term makes this member a follower, because another leader may exist. A response from an earlier term
+     * may acknowledge entries that have since been replaced; counting it could commit an entry that only a minority
+     * has.
+     */
     private @Nullable Leadership leadershipFor(long term, long now) {
         if (term > server.term()) {
             server.roles.becomeFollower(term, 0, "a follower has a higher term", now);

@@ -10,16 +10,17 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Every effect the consensus core can ask for. Calls are made while an input is handled or in {@link RaftServer#flush};
- * none may call back into the core. What is handed over is immutable or given away.
+ * Receives all outputs of the consensus core. Its methods are called while an input is handled or during
+ * {@link RaftServer#flush}, and must not call back into the core. Arguments are immutable, or belong to the receiver
+ * afterward.
  */
 public interface Outbox {
-    /** Send at once; may be lost. */
+    /** Sends a message immediately. Delivery is not guaranteed. */
     void send(RaftMessage message);
 
     /**
-     * Write, sync, release {@link PersistBatch#afterwards()}, then report {@link RaftServer#onPersisted}. At most one per
-     * flush.
+     * Writes and syncs a batch, sends its {@link PersistBatch#afterwards()}, and then reports
+     * {@link RaftServer#onPersisted}. Called at most once per flush.
      */
     void persist(PersistBatch batch);
 
@@ -40,60 +41,57 @@ public interface Outbox {
     /** A read registered by {@link RaftServer#readIndex} cannot be served now. */
     void readRefused(long readId, Refusal refusal);
 
-    /** A proposal was refused by this member or, when forwarded, by the leader. It will never be applied. */
+    /** Reports that this member or the leader rejected a proposal. The proposal will never be applied. */
     void proposalRefused(long source, long sequence, Refusal refusal);
 
     /**
-     * A peer needs entries that are gone: have a snapshot at or behind {@code atLeast} ready and report {@link
-     * RaftServer#onSnapshotAvailable}.
+     * Requests a snapshot that includes index {@code atLeast}, for a peer that needs entries which the log no longer
+     * has. The result is reported to {@link RaftServer#onSnapshotAvailable}.
      */
     void snapshotNeeded(long peer, long atLeast);
 
     /**
-     * Fetch this snapshot from {@code from}, store it, and report {@link RaftServer#onSnapshotReceived} or {@link
-     * RaftServer#onSnapshotFailed}. A fetch of another snapshot that is under way is given up.
+     * Fetches and stores a snapshot from member {@code from}, and then reports {@link RaftServer#onSnapshotReceived} or
+     * {@link RaftServer#onSnapshotFailed}. Cancels any fetch of another snapshot.
      */
     void fetchSnapshot(long from, SnapshotMeta snapshot);
 
-    /**
-     * The snapshot that {@link #fetchSnapshot} asked for is not needed any more: stop fetching it. Nothing has to be
-     * reported.
-     *
-     * @param snapshotId the snapshot's
-     */
+    /** Cancels a fetch that {@link #fetchSnapshot} started. No result needs to be reported. */
     default void abandonSnapshot(long snapshotId) {}
 
     /**
-     * Restore the state machine from a stored snapshot, then report {@link RaftServer#onSnapshotInstalled}. Entries handed
-     * out before are applied first or skipped; none handed out later precede it.
+     * Restores the state machine from a stored snapshot, and then reports {@link RaftServer#onSnapshotInstalled}.
+     * Entries from earlier {@link #apply} calls are applied first or skipped; those from later calls must wait.
      */
     void installSnapshot(SnapshotMeta snapshot);
 
-    /** This member is whole, on disk as well, and votes and counts from now on. */
+    /** Reports that this member has durably left repair mode. It now votes and counts toward quorums. */
     void repaired(String why);
 
-    /** This member could found the cluster with the other voters, but these have not answered for a while. */
+    /** Reports that bootstrapping the cluster is waiting for these voters to respond. */
     void foundersAwaited(SortedSet<Long> silent);
 
     /**
-     * This member was removed from the group, says its leader.
+     * Reports that this member was removed from the group.
      *
-     * @param leader who says so; 0 if the log does
+     * @param leader the leader that reported the removal, or 0 if it is known only from the log
      */
     default void removed(long leader) {}
 
     /**
-     * This member cannot found the group together with another, which was started otherwise.
+     * Reports that bootstrapping is blocked, because another member was started with different settings.
      *
-     * @param member the other one
-     * @param why the difference, in words
+     * @param member the ID of the other member
+     * @param why a description of the difference
      */
     default void founderDiffers(long member, String why) {}
 
     /** Role, term or known leader changed; {@code leader} is 0 if none is known. */
     void roleChanged(String role, long term, long leader, String why);
 
-    /** Another configuration is in force (§6: as soon as it is in the log). */
+    /**
+     * Reports that a configuration has become active, which happens when it is appended (§6), or has been committed.
+     */
     void configurationChanged(Configuration configuration, EntryId at, boolean committed);
 
     /** A requested membership change or leadership transfer ended; {@link Refusal#NONE} says it succeeded. */

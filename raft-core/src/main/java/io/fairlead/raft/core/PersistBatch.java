@@ -8,17 +8,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one step wants on disk, and what may be said once it is there. Batches are written in the order of their
- * numbers; several may be in flight, and one sync may cover several.
+ * The disk writes of one step, and the messages that must wait for them. Batches are written in order. Several may be
+ * in flight, and one sync may cover several.
  *
- * @param number counts up from 1
- * @param reset if present, the log restarts behind this entry
- * @param truncateFrom if not 0, remove entries from this index on first
- * @param entries to append
- * @param hardState if present, the new hard state
- * @param endsRepair forget, behind this batch, that the member was under repair: durable before it is reported
- * @param mustSync false if nothing but the commit hint changed: write it along, no sync of its own
- * @param afterwards messages that may leave only when this batch and all before it are durable, in order
+ * @param number the sequence number of the batch, starting at 1
+ * @param reset if not null, the log is discarded and restarts after this entry
+ * @param truncateFrom if not 0, the entries from this index on are removed first
+ * @param entries the entries to append
+ * @param hardState if not null, the new hard state
+ * @param endsRepair whether to durably clear repair mode after this batch, before its completion is reported
+ * @param mustSync false if the batch changes nothing that needs a sync of its own
+ * @param afterwards the messages to send, in order, once this batch and all earlier ones are durable
  */
 public record PersistBatch(
         long number,

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Figure 2's persistent state on all servers, term, vote and log: what of it is on its way to the disk, and what may be
- * said only once it is there.
+ * Holds the current term and vote (figure 2, persistent state). Collects their changes and those of the log into disk
+ * batches, and delays the messages that depend on a batch until it is durable.
  */
 final class PersistentState {
     private final ReplicatedLog log;
@@ -54,7 +54,10 @@ final class PersistentState {
         return durableTerm == currentTerm;
     }
 
-    /** Moves on to a term, or stays in it; a later one begins with {@code vote} given, 0 for nobody. */
+    /**
+     * Advances to {@code term} if it is higher, and then sets the vote to {@code vote} (0 for none). Lowering the term,
+     * or clearing the vote within a term, would allow a second vote in that term (§5.1, §5.2).
+     */
     void enterTerm(long term, long vote) {
         checkOrder("current term", currentTerm, "new term", term);
         if (term > currentTerm) {
@@ -63,13 +66,13 @@ final class PersistentState {
         }
     }
 
-    /** Gives this term's vote, once (§5.2). */
+    /** Records the vote of the current term. Voting for two candidates could elect two leaders (§5.2). */
     void vote(long candidate) {
         check(votedFor == 0 || votedFor == candidate, "one vote a term");
         votedFor = candidate;
     }
 
-    /** Makes sure that nobody can be given this term's vote but, once more, {@code member}. */
+    /** Records a vote for {@code member} unless this term already has one, so that no other candidate can get it. */
     void spendVote(long member) {
         if (votedFor == 0) {
             votedFor = member;
@@ -82,7 +85,7 @@ final class PersistentState {
         return batches + 1;
     }
 
-    /** Entries from {@code index} on are no longer in the log. */
+    /** Records that the next disk batch must remove the entries from {@code index} on. */
     void truncated(long index) {
         if (index < unissuedFrom) {
             pendingTruncate = pendingTruncate == 0 ? index : Math.min(pendingTruncate, index);
@@ -90,14 +93,17 @@ final class PersistentState {
         }
     }
 
-    /** The log starts anew behind {@code lastIncluded}. */
+    /** Records that the next disk batch must discard the log and restart it after {@code lastIncluded}. */
     void reset(EntryId lastIncluded) {
         pendingReset = lastIncluded;
         pendingTruncate = 0;
         unissuedFrom = log.lastIndex() + 1;
     }
 
-    /** Sends now, or as soon as the term in which it is said is on disk (one sync per change of term). */
+    /**
+     * Sends a message as soon as the current term is on disk. Otherwise this member could respond in one term, restart
+     * in an earlier one, and accept entries from a deposed leader (figure 2, dissertation §3.8).
+     */
     void send(RaftMessage message) {
         if (durableTerm < currentTerm) {
             afterwards.add(message);
@@ -106,12 +112,12 @@ final class PersistentState {
         }
     }
 
-    /** Sends when everything up to this step is on disk. */
+    /** Sends a message once all changes up to the end of this step are on disk. */
     void sendWhenDurable(RaftMessage message) {
         afterwards.add(message);
     }
 
-    /** Ends a step: one batch of all that it changed. */
+    /** Submits all changes of this step to the disk, as one batch. */
     void persist() {
         List<Entry> entries =
                 unissuedFrom > log.lastIndex() ? List.of() : log.tail().entries(unissuedFrom, Integer.MAX_VALUE);
@@ -145,7 +151,7 @@ final class PersistentState {
         pendingReset = null;
     }
 
-    /** All batches up to this number are durable. */
+    /** Called when all disk batches up to this number are durable. */
     void onPersisted(long batch) {
         durableTerm = Math.max(durableTerm, log.persisted(batch));
     }

@@ -3,11 +3,11 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.Configuration;
 
 /**
- * Sees to it that whoever is wanted more as leader becomes it: this member, if it leads, gives leadership away. Not too
- * often, since somebody who cannot keep it may get it again and again; so this outlives a leadership.
+ * Transfers leadership to a voter with a higher election priority. Attempts are rate-limited across terms, because a
+ * member that cannot keep the leadership would otherwise receive it again and again.
  */
 final class PreferredLeader {
-    /** So many election timeouts pass between two attempts. */
+    /** The number of election timeouts between two attempts to transfer leadership. */
     private static final int PATIENCE_TIMEOUTS = 20;
 
     private final RaftServer server;
@@ -17,7 +17,7 @@ final class PreferredLeader {
         this.server = server;
     }
 
-    /** Gives leadership to a voter that is wanted more, if there is one and it has everything that is committed. */
+    /** Transfers leadership to a responsive voter with a higher priority, if one has all committed entries. */
     void handOver(Leadership leadership, long now) {
         if (leadership.transfer().isPending() || now < nextAttempt || !server.candidacy.othersHavePriority()) {
             return;

@@ -3,20 +3,26 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.Standing;
 
 /**
- * What a leader knows of one peer (figure 2, volatile state on leaders). Lives and dies with the leadership.
- *
- * <p>Probe: where the logs agree is not known, so one message at a time. Replicate: it is, so many are sent ahead.
- * Snapshot: the peer needs what the log no longer has, so nothing is sent until it has it.
+ * The leader's view of one peer's replication progress (figure 2, volatile state on leaders). Each term starts with new
+ * progress, because another leader may have overwritten the entries that the peer acknowledged before.
  */
 final class Progress {
-    /** See the class. */
+    /**
+     * The way in which the leader replicates to a peer.
+     *
+     * <ul>
+     *   <li>{@code PROBE}: the last matching entry is unknown, so one message is sent at a time.
+     *   <li>{@code REPLICATE}: the logs match, so messages are pipelined.
+     *   <li>{@code SNAPSHOT}: the peer is fetching a snapshot, so no entries are sent.
+     * </ul>
+     */
     enum State {
         PROBE,
         REPLICATE,
         SNAPSHOT
     }
 
-    /** "Never": long before any time, without overflowing differences. */
+    /** A timestamp that means "never". It precedes all real times, and subtracting it does not overflow. */
     static final long NEVER = Long.MIN_VALUE / 4;
 
     final long peer;
@@ -30,41 +36,47 @@ final class Progress {
     private long pendingSnapshot;
     private long pendingSnapshotSince;
 
-    /** In probe state: a probe is under way. */
+    /** Whether probing is paused until the peer's next response. */
     boolean probeSent;
-    /** The log store is being read for this peer. */
+    /** Whether entries for this peer are being read from disk. */
     boolean reading;
-    /** The entry from which on the log store had nothing when it was read for this peer last; 0 if it always had. */
+    /** The start index of the last disk read for this peer that returned no entries, or 0 if there was none. */
     long unread;
-    /** It had nothing twice: the peer needs a snapshot that contains this entry. */
+    /** An index that could not be read from disk twice. The peer needs a snapshot that includes it. */
     long unreadable;
-    /** A snapshot has been asked for. */
+    /** Whether the leader is waiting for a snapshot to be taken for this peer. */
     boolean snapshotRequested;
-    /** When the newest answered message was sent: the only time a lease may rest on. */
+    /** The send time of the newest message that the peer acknowledged. Leases must use only this timestamp. */
     long ackedSendNanos = NEVER;
-    /** The same, but not before this leader knew the peer. */
+    /**
+     * The send time of the newest message whose response counts toward a quorum. It is also set when the leader starts
+     * tracking the peer or leaves quiescence.
+     */
     long countingContactNanos;
-    /** The same of any answer, whether it counts or not. */
+    /** The send time of the newest message that the peer responded to, even in repair mode. */
     long contactNanos;
-    /** When the newest response that counts arrived. Check-quorum uses this, so that latency is not taken for silence. */
+    /**
+     * The arrival time of the newest response that counts toward a quorum. Check-quorum uses this, so that latency is
+     * not mistaken for a failure.
+     */
     long countingArrivalNanos;
     /** The newest read round the peer has confirmed. */
     long ackedRound;
 
-    /** Whether it was among those whose answers confirmed the last round of reads. */
+    /** Whether this peer was in the quorum that confirmed the last read round. */
     boolean confirmedFirst;
 
-    /** The entry that removes this peer; {@code Long.MAX_VALUE} while it is a member. */
+    /** The index of the entry that removes this peer, or {@code Long.MAX_VALUE} while it is a member. */
     long leavesAt = Long.MAX_VALUE;
-    /** When a removed peer is given up. */
+    /** The time at which the leader stops trying to notify this peer of its removal. */
     long leavesUntil = Long.MAX_VALUE;
     /** The highest commit index that was sent. */
     long commitSent;
-    /** Somebody at this peer waits until it knows that this index is committed: for a proposal, or for a read. */
+    /** The highest index whose commit a proposal or read on this peer is waiting for. */
     long commitAwaited;
-    /** It has answered that it is quiet, and nothing else was sent since. */
+    /** Whether the peer has confirmed that it is quiesced. */
     boolean quiet;
-    /** How long the peer's oldest un-synced write has been waiting, as it last said. */
+    /** How long the peer's oldest unsynced write has been waiting, according to its last response. */
     long unsyncedNanos;
 
     Progress(long peer, long nextIndex, long nowNanos, int maxInflightMessages, long maxInflightBytes) {
@@ -84,22 +96,25 @@ final class Progress {
         return matchIndex;
     }
 
-    /** Up to where its acknowledgements count for a quorum: all of them, unless it may have forgotten a vote. */
+    /**
+     * Returns the highest acknowledged index that counts toward a commit. Acknowledgments from a peer that may have
+     * lost its term or vote are excluded: it may already have helped to elect a newer leader (ADR 0008).
+     */
     long acknowledgedIndex() {
         return acknowledgedIndex;
     }
 
-    /** Tells if it has said that it votes and may lead. */
+    /** Returns whether the peer has reported intact data, so that it can vote and become the leader. */
     boolean isWhole() {
         return standing == Standing.WHOLE;
     }
 
-    /** Tells if it has not said yet that it is whole, nor that it is not. */
+    /** Returns whether the peer has not reported its repair state yet, or has started with an empty disk. */
     boolean isUnproven() {
         return standing == Standing.UNPROVEN;
     }
 
-    /** Tells if what it says counts for a quorum; not before it has said how it stands. */
+    /** Returns whether the peer's responses count toward a quorum. False until it has reported its repair state. */
     boolean counts() {
         return standing.counts();
     }
@@ -116,17 +131,17 @@ final class Progress {
         return pendingSnapshotSince;
     }
 
-    /** Tells if the peer is no longer a member and only has to hear so. */
+    /** Returns whether the peer was removed, and is tracked only until it has been notified. */
     boolean isLeaving() {
         return leavesAt != Long.MAX_VALUE;
     }
 
-    /** The snapshot is making headway. */
+    /** Restarts the snapshot timeout, because the peer has reported progress. */
     void snapshotAlive(long nowNanos) {
         pendingSnapshotSince = nowNanos;
     }
 
-    /** Tells if an append may be sent now. */
+    /** Returns whether flow control allows another AppendEntries message to this peer. */
     boolean maySend() {
         if (state == State.REPLICATE) {
             return !inflights.isFull() && !reading;
@@ -134,12 +149,12 @@ final class Progress {
         return state == State.PROBE && !probeSent && !reading;
     }
 
-    /** An answer at {@code sentAtNanos} or later is here. */
+    /** Records the peer's response to a message that was sent at {@code sentAtNanos}. */
     void heard(long sentAtNanos, long round, long unsynced, Standing said, long now) {
         unsyncedNanos = unsynced;
         standing = said;
         boolean counts = counts();
-        if (sentAtNanos != 0) { // Else it answers nothing in particular.
+        if (sentAtNanos != 0) { // A send time of 0 means that the response belongs to no particular request.
             contactNanos = Math.max(contactNanos, sentAtNanos);
         }
         if (counts && sentAtNanos != 0) {
@@ -152,14 +167,17 @@ final class Progress {
         }
     }
 
-    /** The peer refused what it once acknowledged, because it lost it: forget that it had it. */
+    /** Resets the match index and probes again, because the peer has lost entries that it had acknowledged. */
     void lost(long rejected) {
         matchIndex = 0;
         reset(State.PROBE);
         nextIndex = rejected + 1;
     }
 
-    /** Entries up to {@code lastIndex} were sent. */
+    /**
+     * Records that entries up to {@code lastIndex} were sent. Only nextIndex may advance: the message can be lost, and
+     * the leader commits by the acknowledged indexes (figure 2).
+     */
     void sent(long lastIndex, int bytes, long now) {
         if (state == State.REPLICATE) {
             inflights.add(lastIndex, bytes, now);
@@ -169,7 +187,7 @@ final class Progress {
         }
     }
 
-    /** The peer has everything up to {@code index}; answers whether that is news. */
+    /** Records that the peer has all entries up to {@code index}, and returns whether that may be new progress. */
     boolean matched(long index, long now) {
         boolean news = index > matchIndex || index > acknowledgedIndex;
         matchIndex = Math.max(matchIndex, index);
@@ -193,7 +211,7 @@ final class Progress {
         nextIndex = next;
     }
 
-    /** The snapshot did not get there: look again where the peer stands, not where it would have stood. */
+    /** Resumes probing from the match index, because the peer did not install the snapshot. */
     void snapshotFailed() {
         pendingSnapshot = 0;
         becomeProbe();
@@ -205,7 +223,7 @@ final class Progress {
         pendingSnapshotSince = nowNanos;
     }
 
-    /** Looks for the last common entry further back; answers false if the refusal is an old one. */
+    /** Moves nextIndex back after a rejected append (§5.3). Returns false if the rejection is stale and was ignored. */
     boolean refused(long rejected, long nextProbe) {
         if (state == State.REPLICATE) {
             if (rejected <= matchIndex) {

@@ -5,37 +5,39 @@ import io.fairlead.raft.message.HeartbeatReply;
 import java.util.TreeMap;
 
 /**
- * A follower's part of a group that is quiet (ADR 0012): it expects no heartbeats as long as its leader's node is
- * there, in the life in which the leader went quiet. Anything else that happens makes it listen as usual, and ask
- * whether it is still led.
+ * The follower's side of quiescence (ADR 0012). A quiesced follower expects no group heartbeats as long as the leader's
+ * node is reachable and has not restarted. Any activity makes it resume its election timer and probe the leader.
  *
- * <p>Quiet is only about who must speak when. It makes no vote count and confirms nothing: a quiet member keeps to
- * every rule that it keeps to while the leader speaks.
+ * <p>Quiescence affects only the timing of heartbeats. All rules for votes, commits and reads still apply.
  */
 final class QuietFollowing {
     private final RaftServer server;
 
-    /** In which of its lives each node is that is there, this one's own included; nothing if groups stay awake. */
+    /** The process run ID of each reachable node, including this one. Empty if quiescence is disabled. */
     private final TreeMap<Long, Long> lives = new TreeMap<>();
 
-    /** What this follower's quiet rests on; means nothing while it listens. */
+    /** The process run ID that the leader had when this follower quiesced. Valid only while it is quiesced. */
     private long leaderLife;
 
     QuietFollowing(RaftServer server) {
         this.server = server;
     }
 
-    /** The life of a member's node; 0 if nothing is heard of it. */
+    /** Returns the process run ID of a member's node, or 0 if the node is unreachable. */
     long lifeOf(long member) {
         return lives.getOrDefault(member, 0L);
     }
 
-    /** Tells if this member follows a leader that need not speak. */
+    /** Returns whether this follower is quiesced, and so expects no heartbeats. */
     boolean isQuiet() {
         return server.timer.isSuspended();
     }
 
-    /** A node is in another life, or silent if that is 0; it was heard of last in its former one at {@code heardAt}. */
+    /**
+     * Handles a node that has a new process run ID, or is unreachable (ID 0).
+     *
+     * @param heardAt the time of the last contact with the node's previous run
+     */
     void onNode(long member, long life, long heardAt, long now) {
         if (life == 0) {
             lives.remove(member);
@@ -50,7 +52,7 @@ final class QuietFollowing {
         }
     }
 
-    /** The leader says that it will be quiet; answers whether this follower is, too. */
+    /** Quiesces if the heartbeat requests it and this follower is fully caught up. Returns whether it quiesced. */
     boolean follow(Heartbeat heartbeat, long now) {
         boolean nothingMissing = server.log.lastIndex() == heartbeat.commitIndex()
                 && server.log.commitIndex() == heartbeat.commitIndex()
@@ -64,7 +66,7 @@ final class QuietFollowing {
         return true;
     }
 
-    /** Something happens in this group, or somebody doubts its leader. */
+    /** Ends quiescence on this member, whether it is the leader or a follower. */
     void wake(long now) {
         Leadership leadership = server.leadership();
         if (leadership != null) {
@@ -74,7 +76,7 @@ final class QuietFollowing {
         }
     }
 
-    /** Waits for the leader as if it had spoken then, and asks it whether it still leads. */
+    /** Resumes the election timer, counting from {@code since}, and asks the leader for a heartbeat. */
     void listen(long since) {
         server.timer.resume(since);
         server.send(new HeartbeatReply(

@@ -3,24 +3,24 @@ package io.fairlead.raft.core;
 import io.fairlead.raft.message.HeartbeatReply;
 
 /**
- * A leader's part of a group that is quiet (ADR 0012). When all members have everything and nothing has happened for a
- * while, its heartbeats say so; when all members have answered that they are quiet, it sends no more. Whatever happens
- * then makes it speak again: it looks at the end of every step.
+ * The leader's side of quiescence (ADR 0012). When the group is idle and all members are caught up, heartbeats ask the
+ * followers to quiesce. Once all have confirmed, the leader stops sending heartbeats. It checks for new activity at the
+ * end of every step.
  */
 final class QuietLeading {
-    /** For how many election timeouts nothing happens before a group goes quiet. */
+    /** The number of election timeouts without activity after which a group quiesces. */
     private static final int IDLE_TIMEOUTS = 2;
 
     private final RaftServer server;
     private final Leadership leadership;
 
-    /** What was there when something happened last. */
+    /** The last log index at the time of the most recent activity. */
     private long lastIndex;
 
     private long readRound;
     private long idleSince;
 
-    /** When the heartbeats began to say that the group goes quiet; {@link Progress#NEVER} while they do not. */
+    /** The time since which heartbeats have asked the followers to quiesce, or {@link Progress#NEVER}. */
     private long saidSince = Progress.NEVER;
 
     private boolean silent;
@@ -31,17 +31,17 @@ final class QuietLeading {
         this.idleSince = now;
     }
 
-    /** Tells if no heartbeats are sent. */
+    /** Returns whether the leader has quiesced and stopped sending heartbeats. */
     boolean isSilent() {
         return silent;
     }
 
-    /** What heartbeats say: the life of this node while the group goes quiet, or is, else 0. */
+    /** Returns this node's process run ID if heartbeats should ask the followers to quiesce, otherwise 0. */
     long quietLife() {
         return saidSince == Progress.NEVER ? 0 : server.quiet.lifeOf(server.settings.memberId());
     }
 
-    /** Heartbeats are due: tells if one is to be sent. */
+    /** Updates the quiescence state when a heartbeat is due, and returns whether the heartbeat must be sent. */
     boolean mustSpeak(long now) {
         if (hasSomethingHappened()) {
             wake(now);
@@ -53,7 +53,7 @@ final class QuietLeading {
         return !silent;
     }
 
-    /** Ends a step: what it brought may have ended the quiet. */
+    /** Ends quiescence if there was any activity in this step. */
     void check(long now) {
         if (saidSince != Progress.NEVER && hasSomethingHappened()) {
             wake(now);
@@ -64,7 +64,10 @@ final class QuietLeading {
         return server.log.lastIndex() != lastIndex || leadership.reads().currentRound() != readRound || !isIdle();
     }
 
-    /** Speaks from now on. Who was quiet until now was there, as far as its node could tell. */
+    /**
+     * Ends quiescence and restarts the idle period. For check-quorum, quiesced peers on reachable nodes are treated as
+     * having just responded.
+     */
     void wake(long now) {
         lastIndex = server.log.lastIndex();
         readRound = leadership.reads().currentRound();
@@ -75,7 +78,9 @@ final class QuietLeading {
         saidSince = Progress.NEVER;
         for (Progress progress : leadership.peers()) {
             if (silent && server.quiet.lifeOf(progress.peer) != 0) {
-                progress.contactNanos = Math.max(progress.contactNanos, now - 1); // Before any answer to what follows.
+                // Use now - 1, so that this assumed contact is not mistaken for a response to a message that is sent
+                // now.
+                progress.contactNanos = Math.max(progress.contactNanos, now - 1);
                 progress.countingContactNanos = Math.max(progress.countingContactNanos, now - 1);
                 progress.countingArrivalNanos = now;
             }
@@ -87,7 +92,7 @@ final class QuietLeading {
         }
     }
 
-    /** A follower answered, or asks whether it is still led. */
+    /** Handles a follower's response to the request to quiesce, or its probe of whether the leader is alive. */
     void onReply(Progress progress, HeartbeatReply reply, long now) {
         if (saidSince == Progress.NEVER) {
             return;
@@ -100,11 +105,11 @@ final class QuietLeading {
         } else if (silent && reply.sentAtNanos() == 0) {
             leadership.heartbeat(progress, now);
         } else if (reply.sentAtNanos() == 0) {
-            progress.quiet = false; // It was, and listens again: it is owed the next heartbeat.
+            progress.quiet = false; // The follower has left quiescence, so it needs another heartbeat.
         }
     }
 
-    /** Nobody wants anything, nobody lacks anything, and nobody is missing. */
+    /** Returns whether no work is pending, and all members are reachable and caught up. */
     private boolean isIdle() {
         ReplicatedLog log = server.log;
         long last = log.lastIndex();

@@ -6,9 +6,15 @@ import java.util.SortedSet;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
-/** What a majority says (§5.2, §5.3); while the configuration is joint, a majority of both halves (§6). */
+/**
+ * Computes majorities for elections and commits (§5.2, §5.3). Raft is safe because any two majorities share a voter;
+ * counting learners, or exactly half of the voters, would break that.
+ *
+ * <p>A joint configuration needs a majority of both the old and the new voters. Otherwise members that still use C_old
+ * and members that already use C_new could decide independently (§6).
+ */
 final class Quorum {
-    /** How a vote stands. */
+    /** The result of an election so far. */
     enum Outcome {
         WON,
         LOST,
@@ -17,7 +23,7 @@ final class Quorum {
 
     private Quorum() {}
 
-    /** The largest value that a quorum has reached: {@code Long.MAX_VALUE} if there are no voters at all. */
+    /** Returns the highest value that a quorum has reached, or {@code Long.MAX_VALUE} if there are no voters. */
     static long reached(Configuration configuration, LongUnaryOperator valueOf) {
         return Math.min(reached(configuration.voters(), valueOf), reached(configuration.outgoingVoters(), valueOf));
     }
@@ -35,7 +41,7 @@ final class Quorum {
         return values[(count - 1) / 2];
     }
 
-    /** Counts votes: won by a majority of grants in every half, lost by a half in which no majority is left. */
+    /** Counts votes. An election is won with a majority of each voter set, and lost once that is impossible. */
     static Outcome vote(Configuration configuration, LongPredicate granted, LongPredicate refused) {
         Outcome incoming = vote(configuration.voters(), granted, refused);
         Outcome outgoing = vote(configuration.outgoingVoters(), granted, refused);

@@ -20,7 +20,7 @@ final class QuorumLatency {
         peakUntil = now + MEMORY_TIMEOUTS * timeoutNanos;
     }
 
-    /** A shorter time replaces the longest one only after that has expired. */
+    /** Records a round trip. A shorter one replaces the peak only after the peak has expired. */
     void record(long roundTripNanos, long now) {
         if (roundTripNanos >= peakNanos || now >= peakUntil) {
             peakNanos = roundTripNanos;
@@ -28,7 +28,7 @@ final class QuorumLatency {
         }
     }
 
-    /** How much longer than usual the responses of a quorum may be missing. */
+    /** Returns the extra time that the leader waits for a quorum before it steps down. */
     long extensionNanos() {
         return Math.min(ROUND_TRIPS * peakNanos, MAX_EXTENSION_TIMEOUTS * timeoutNanos);
     }

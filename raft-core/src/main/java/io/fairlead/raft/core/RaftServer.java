@@ -14,19 +14,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of one group, as the Raft paper describes it: figure 2's state, and where messages, ticks and completions
- * arrive. It decides; others do: every effect goes to the {@link Outbox}. The rules themselves live with what they are
- * about: {@link Elections}, {@link Leadership}, {@link Following}, {@link IncomingSnapshot}.
+ * One member of one Raft group: the entry point for messages, clock ticks and completed I/O. It performs no I/O itself,
+ * and sends all outputs to the {@link Outbox}. The protocol rules are in {@link Elections}, {@link Leadership},
+ * {@link Following} and {@link IncomingSnapshot}.
  *
- * <p>The caller feeds any number of inputs and then calls {@link #flush}: that is one step, and makes one batch for the
- * disk and one round of messages of whatever has come together.
+ * <p>The caller passes any number of inputs and then calls {@link #flush}. This is one <em>step</em>, which produces at
+ * most one disk batch and one round of replication.
  *
- * <p><b>Threads:</b> none of its own; one caller at a time.
+ * <p><b>Threads:</b> has no threads, and allows one caller at a time.
  *
- * <p><b>Failure:</b> {@link InvariantViolation} says that a rule is broken. The member must stop and keep its files.
+ * <p><b>Failure:</b> after an {@link InvariantViolation}, the member must stop and keep its files.
  */
 public final class RaftServer {
-    /** A peer that is further behind than this is not waited for with compaction; it gets a snapshot. */
+    /** Log compaction does not wait for a peer that lags by more entries than this. That peer gets a snapshot. */
     static final long MAX_RETAINED_FOR_PEER = 1_000_000;
 
     final ServerSettings settings;
@@ -54,10 +54,10 @@ public final class RaftServer {
     private @Nullable SnapshotMeta newestSnapshot;
 
     /**
-     * A member as it comes back from its disk, as a follower.
+     * Creates a follower from the state that was recovered from disk.
      *
-     * @param seed this life's randomness: draws election timeouts and nothing else that matters
-     * @param now monotonic nanoseconds, as in every later call
+     * @param seed the seed for election timeouts and process run IDs; must be different on every start
+     * @param now the monotonic time in nanoseconds, as in all other methods
      */
     public RaftServer(ServerSettings settings, Restored restored, long seed, long now, Outbox outbox) {
         this.settings = settings;
@@ -81,12 +81,14 @@ public final class RaftServer {
         this.repair = new Repair(this, restored, random.next(), now);
         this.dispatch = new MessageDispatch(this, elections, forwarded);
         if (candidacy.mayHavePromised(restored.fresh())) {
-            timer.promise(now); // A former life may have promised as much.
+            // A lease granted before the restart may still be valid. Voting now could elect a new leader while the old
+            // one still serves reads (dissertation §6.4.1).
+            timer.promise(now);
         }
         timer.begin(now);
     }
 
-    // ------------------------------------------------------------------------------------------------ inputs
+    // Inputs from the runtime.
 
     /** A message arrived. Messages meant for another member are dropped. */
     public void onMessage(RaftMessage message, long now) {
@@ -96,7 +98,7 @@ public final class RaftServer {
         dispatch.onMessage(message, now);
     }
 
-    /** Time has passed. Early calls are harmless. */
+    /** Handles the timeouts that have expired by {@code now}. Calling this early is harmless. */
     public void onTick(long now) {
         Leadership leadership = leadership();
         if (leadership != null) {
@@ -121,14 +123,14 @@ public final class RaftServer {
         }
     }
 
-    /** When {@link #onTick} wants to be called next. */
+    /** Returns the time at which {@link #onTick} must be called next. */
     public long nextDeadlineNanos() {
         Leadership leadership = leadership();
         long deadline = leadership != null ? leadership.nextDeadline() : timer.deadline();
         return Math.min(deadline, Math.min(repair.deadline(), reads.deadline()));
     }
 
-    /** Appends a proposal if this member leads, else brings it to the leader; without one it is refused. */
+    /** Appends a proposal if this member is the leader, and otherwise forwards it. Without a leader, it is rejected. */
     public void propose(Entry proposal, long now) {
         quiet.wake(now);
         Leadership leadership = leadership();
@@ -150,7 +152,7 @@ public final class RaftServer {
         reads.read(readId, now);
     }
 
-    /** All batches up to this number are durable. */
+    /** Called when all disk batches up to this number are durable. */
     public void onPersisted(long batchNumber, long now) {
         persistent.onPersisted(batchNumber);
         repair.onPersisted(batchNumber);
@@ -167,7 +169,10 @@ public final class RaftServer {
         log.applied(index);
     }
 
-    /** Answers {@link Outbox#readEntries}; an empty list says that the entries are gone or could not be read. */
+    /**
+     * Receives the result of {@link Outbox#readEntries}. An empty list means that the entries are compacted or
+     * unreadable.
+     */
     public void onEntriesRead(long peer, long from, List<Entry> entries, long now) {
         Leadership leadership = leadership();
         if (leadership != null) {
@@ -175,7 +180,7 @@ public final class RaftServer {
         }
     }
 
-    /** A snapshot of this member's state exists. */
+    /** Called when a local snapshot is ready to be offered to followers. */
     public void onSnapshotAvailable(SnapshotMeta snapshot, long now) {
         if (newestSnapshot == null
                 || snapshot.lastIncluded().index()
@@ -188,12 +193,12 @@ public final class RaftServer {
         }
     }
 
-    /** The snapshot that {@link Outbox#fetchSnapshot} asked for is here and durable. */
+    /** Called when the snapshot requested by {@link Outbox#fetchSnapshot} has been fetched and is durable. */
     public void onSnapshotReceived(SnapshotMeta snapshot, long now) {
         incoming.onReceived(snapshot);
     }
 
-    /** The snapshot that {@link Outbox#fetchSnapshot} asked for cannot be had, or is not good. */
+    /** Called when the snapshot requested by {@link Outbox#fetchSnapshot} could not be fetched or is corrupt. */
     public void onSnapshotFailed(long snapshotId, long now) {
         incoming.onFailed(snapshotId);
     }
@@ -205,16 +210,16 @@ public final class RaftServer {
     }
 
     /**
-     * The node of a member, which may be this one, is in another life, or silent if {@code life} is 0. Who is told
-     * nothing of its own node stays awake.
+     * Called when a member's node has a new process run ID, or is unreachable (ID 0). A leader quiesces only after this
+     * was also called for its own node.
      *
-     * @param heardAt when the node was last heard of in its former life
+     * @param heardAt the time of the last contact with the node's previous run
      */
     public void onNode(long member, long life, long heardAt, long now) {
         quiet.onNode(member, life, heardAt, now);
     }
 
-    /** The connection to a peer is down: what is under way to it may be lost. */
+    /** Called when the connection to a peer is down. Messages in flight to it may be lost. */
     public void onUnreachable(long peer, long now) {
         Leadership leadership = leadership();
         if (leadership != null) {
@@ -228,19 +233,19 @@ public final class RaftServer {
         configurations.compactTo(log.beforeFirst().index());
     }
 
-    /** Proposals for the leader were dropped before they were sent: they may be made again. */
+    /** Rejects forwarded proposals that the transport dropped before sending, so that they can be retried safely. */
     public void onNotSent(ForwardProposals unsent) {
         forwarded.onNotSent(unsent);
     }
 
-    /** Tells how long the oldest un-synced write has been waiting; 0 if none. */
+    /** Records how long the oldest unsynced write has been waiting; 0 means that none is waiting. */
     public void onDiskDelay(long oldestUnsyncedNanos, long now) {
         disk.onDelay(oldestUnsyncedNanos, now);
     }
 
     /**
-     * This process stood still for {@code nanos}, until now: a leader serves nobody before a quorum has answered it again.
-     * To be told before whatever has queued meanwhile.
+     * Called after this process was paused for {@code nanos}, before any input that was queued during the pause. After
+     * a long pause, a leader rejects proposals until a quorum has responded again.
      */
     public void onPause(long nanos, long now) {
         Leadership leadership = leadership();
@@ -249,7 +254,10 @@ public final class RaftServer {
         }
     }
 
-    /** Hands leadership to {@code target}, or to the best voter if 0; the end is told by {@link Outbox#changeEnded}. */
+    /**
+     * Transfers leadership to {@code target}, or to the best voter if it is 0. {@link Outbox#changeEnded} gets the
+     * result.
+     */
     public void transferLeadership(long changeId, long target, long now) {
         quiet.wake(now);
         Leadership leadership = leadership();
@@ -260,7 +268,7 @@ public final class RaftServer {
         }
     }
 
-    /** Makes {@code target} the configuration; the end is told by {@link Outbox#changeEnded}. */
+    /** Starts a membership change to {@code target}. {@link Outbox#changeEnded} gets the result. */
     public void changeMembership(long changeId, Configuration target, long expectedVersion, long now) {
         quiet.wake(now);
         Leadership leadership = leadership();
@@ -275,14 +283,19 @@ public final class RaftServer {
         outbox.changeEnded(changeId, Refusal.NOT_LEADER, "this member is not the leader");
     }
 
-    /** The largest index up to which the log may be compacted, if everything up to {@code limit} is safe elsewhere. */
+    /**
+     * Returns the highest index up to which the log may be compacted, given that the state up to {@code limit} is
+     * durable.
+     */
     public long compactableUpTo(long limit, long now) {
         long safe = Math.min(limit, Math.min(log.appliedIndex(), log.commitIndex()));
         Leadership leadership = leadership();
         return leadership != null ? leadership.neededByPeers(safe, now) : safe;
     }
 
-    /** Ends a step: sends what is due, hands the batch to the disk and what is committed to the state machine. */
+    /**
+     * Ends a step: sends pending messages, submits the disk batch, and passes committed entries to the state machine.
+     */
     public void flush(long now) {
         Leadership leadership = leadership();
         if (leadership != null) {
@@ -302,8 +315,8 @@ public final class RaftServer {
     }
 
     /**
-     * Tells if something could follow from {@link #onPersisted} now. If not, it may wait for the next input: nothing is to
-     * be sent, counted or applied because of it.
+     * Returns whether {@link #onPersisted} could cause anything to be sent, committed or applied now. If not, the
+     * caller may defer that call until the next input.
      */
     public boolean awaitsPersisted() {
         Leadership leadership = leadership();
@@ -312,12 +325,15 @@ public final class RaftServer {
                 : awaitsAsFollower();
     }
 
-    /** The same of {@link #onApplied}. */
+    /** Returns whether {@link #onApplied} could produce an output now. If not, the caller may defer that call. */
     public boolean awaitsApplied() {
         return leadership() != null ? log.hasMoreToApply() : awaitsAsFollower();
     }
 
-    /** The same of {@link #readIndex}: while a leader's round of reads is under way, further ones wait for its end. */
+    /**
+     * Returns whether {@link #readIndex} could make progress now. It cannot while the leader has a read round in
+     * flight.
+     */
     public boolean awaitsReads() {
         Leadership leadership = leadership();
         return leadership == null || leadership.reads().awaitedRound() == 0;
@@ -332,31 +348,31 @@ public final class RaftServer {
                 || log.hasMoreToApply();
     }
 
-    // ------------------------------------------------------------------------------------- effects and changes
+    // Outgoing messages.
 
-    /** See {@link PersistentState#send}. */
+    /** Sends a message as soon as the current term is on disk. */
     void send(RaftMessage message) {
         persistent.send(message);
     }
 
-    /** See {@link PersistentState#sendWhenDurable}. */
+    /** Sends a message once all changes up to the end of this step are on disk. */
     void sendWhenDurable(RaftMessage message) {
         persistent.sendWhenDurable(message);
     }
 
-    // ------------------------------------------------------------------------------------------------- state
+    // Accessors for this member's state.
 
     /** The current term. */
     public long term() {
         return persistent.term();
     }
 
-    /** Who got this member's vote in the current term; 0 for nobody. */
+    /** Returns the candidate that this member voted for in the current term, or 0 if it has not voted. */
     public long votedFor() {
         return persistent.votedFor();
     }
 
-    /** FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER or LEARNER. */
+    /** Returns the name of this member's role: FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER or LEARNER. */
     public String role() {
         Configuration configuration = configuration();
         boolean learner = configuration.hasLearners()
@@ -365,48 +381,48 @@ public final class RaftServer {
         return learner ? "LEARNER" : roles.current().toString();
     }
 
-    /** Tells if this member leads. */
+    /** Returns whether this member is the leader. */
     public boolean leads() {
         return leadership() != null;
     }
 
-    /** Tells if this member has no part in the group any more, as far as it knows. */
+    /** Returns whether this member was removed from the group, as far as it knows. */
     public boolean isRemoved() {
         return timer.isUnwanted() || candidacy.seemsRemoved();
     }
 
-    /** The leader as far as known, 0 if not. */
+    /** Returns the ID of the known leader, or 0 if none is known. */
     public long leader() {
         return roles.leader();
     }
 
-    /** Tells if this member leads and has committed an entry of its term. */
+    /** Returns whether this member is the leader and has committed an entry of its term. */
     public boolean isReady() {
         Leadership leadership = leadership();
         return leadership != null && leadership.isReady();
     }
 
-    /** The first entry in the log. */
+    /** Returns the index of the first entry in the log. */
     public long firstIndex() {
         return log.firstIndex();
     }
 
-    /** The last entry in the log. */
+    /** Returns the index of the last entry in the log. */
     public long lastIndex() {
         return log.lastIndex();
     }
 
-    /** The last entry that is durable here. */
+    /** Returns the index of the last entry that is synced to this member's disk. */
     public long durableIndex() {
         return log.durableIndex();
     }
 
-    /** The last entry known to be committed. */
+    /** Returns the index of the last entry that is known to be committed. */
     public long commitIndex() {
         return log.commitIndex();
     }
 
-    /** The last entry that is applied here. */
+    /** Returns the index of the last entry that this member has applied. */
     public long appliedIndex() {
         return log.appliedIndex();
     }
@@ -421,40 +437,43 @@ public final class RaftServer {
         return log.termAt(index);
     }
 
-    /** The configuration in force. */
+    /** Returns the active configuration, which may not be committed yet. */
     public Configuration configuration() {
         return configurations.inForce().configuration();
     }
 
-    /** The entry that brought the configuration in force. */
+    /** Returns the term and index of the entry that contains the active configuration. */
     public EntryId configurationId() {
         return configurations.inForce().id();
     }
 
-    /** The configuration that was in force at {@code index}. */
+    /** Returns the configuration that was active at {@code index}. */
     public ConfigurationAt configurationAt(long index) {
         return configurations.at(index);
     }
 
-    /** When a leader was last heard of, or, on a leader, a quorum; long before any time if never. */
+    /**
+     * Returns the time of the last contact with a leader, or on a leader with a quorum; far in the past if there was
+     * none.
+     */
     public long lastLeaderContactNanos() {
         Leadership leadership = leadership();
         return leadership != null ? leadership.lastQuorumContact() : timer.lastLeaderContact();
     }
 
-    /** Tells if this member expects or sends no heartbeats, because nothing happens in the group. */
+    /** Returns whether this member is quiesced: it neither sends nor expects heartbeats, because the group is idle. */
     public boolean isQuiet() {
         Leadership leadership = leadership();
         return leadership != null ? leadership.quiet().isSilent() : quiet.isQuiet();
     }
 
-    /** How long this member, if it leads, may still answer reads without asking; 0 or less if not. */
+    /** Returns the remaining time of this member's leader lease, or a value of 0 or less if it has none. */
     public long leaseRemainingNanos(long now) {
         Leadership leadership = leadership();
         return leadership != null ? leadership.reads().lease().remainingNanos(now) : 0;
     }
 
-    /** This member's leadership, if it leads. */
+    /** Returns the leader state, or null if this member is not the leader. */
     @Nullable Leadership leadership() {
         return roles.leadership();
     }
@@ -463,7 +482,7 @@ public final class RaftServer {
         return disk.unsyncedNanos();
     }
 
-    /** How far this member's word can be relied on; anything but WHOLE is repair mode. */
+    /** Returns whether and how this member may have lost data. Any value other than WHOLE means repair mode. */
     public Standing standing() {
         return repair.standing();
     }
@@ -473,14 +492,14 @@ public final class RaftServer {
     }
 
     /**
-     * Says in words why there is no leader, or what holds it up: one finding a line, the most important first. Costs
-     * time in proportion to the number of members.
+     * Describes why the group has no leader or is slow: one finding per line, with the most important first. The cost
+     * is linear in the number of members.
      */
     public List<String> explain(long now) {
         return Explanation.of(this, elections, now);
     }
 
-    /** How the other members are, if this one leads; otherwise nothing. */
+    /** Returns the replication status of the other members, or an empty list if this member is not the leader. */
     public List<FollowerStatus> followers(long now) {
         Leadership leadership = leadership();
         return leadership == null
@@ -495,7 +514,7 @@ public final class RaftServer {
                         .toList();
     }
 
-    /** A number that two servers in the same state share. */
+    /** Returns a hash of this member's Raft state. Equal states have equal hashes. */
     public long stateDigest() {
         long digest = 17;
         for (long part : new long[] {

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where linearizable reads come in, on any member: the leader takes them into its {@link ReadRounds}, all others ask
- * the leader (dissertation §6.4).
+ * Accepts linearizable reads on any member. The leader handles them in {@link LeaderReads}. Other members request a
+ * read index from the leader, because their own commit index may be stale (dissertation §6.4).
  */
 final class ReadRequests {
     private final RaftServer server;
     private final long self;
 
-    /** Reads that the leader was asked about, and since when. */
+    /** The send time of each pending ReadIndex request, by read ID. */
     private final TreeMap<Long, Long> asked = new TreeMap<>();
 
     ReadRequests(RaftServer server) {
@@ -24,7 +24,7 @@ final class ReadRequests {
         this.self = server.settings.memberId();
     }
 
-    /** A read of this member. */
+    /** Starts a linearizable read for a client of this member. */
     void read(long readId, long now) {
         Leadership leadership = server.leadership();
         if (leadership != null) {
@@ -57,13 +57,13 @@ final class ReadRequests {
         }
     }
 
-    /** When the oldest question is given up. */
+    /** Returns the time at which the oldest pending ReadIndex request times out. */
     long deadline() {
         Map.Entry<Long, Long> oldest = asked.firstEntry();
         return oldest == null ? Long.MAX_VALUE : oldest.getValue() + server.settings.electionTimeoutNanos();
     }
 
-    /** A question or its answer may be lost; the reader asks again, under another number. */
+    /** Fails the ReadIndex requests that have timed out. The caller retries them with new IDs. */
     void expire(long now) {
         Map.Entry<Long, Long> oldest = asked.firstEntry();
         while (oldest != null && now - oldest.getValue() >= server.settings.electionTimeoutNanos()) {
@@ -73,7 +73,7 @@ final class ReadRequests {
         }
     }
 
-    /** Role or leader changed: whoever was asked need not answer any more. */
+    /** Rejects all pending ReadIndex requests after the role or the leader has changed. */
     void refuseAll() {
         List<Long> reads = new ArrayList<>(asked.keySet());
         asked.clear();

@@ -6,19 +6,21 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Linearizable reads on the leader in numbered, shared rounds (dissertation §6.4). At most one round is under way;
- * reads that arrive meanwhile form the next. A round's number travels only in messages sent after the round was closed,
- * so whoever confirms it says: the leader still led when all its reads were already here.
+ * Batches the leader's linearizable reads into numbered ReadIndex rounds (dissertation §6.4). At most one round is in
+ * flight, and new reads queue for the next one.
+ *
+ * <p>A read must not join a round in flight. That round's responses may have been sent before the read arrived, so they
+ * do not prove that this member was still the leader at that time.
  */
 final class ReadRounds {
-    /** Who asked: {@code peer} is this member itself for local reads. */
+    /** A pending read. {@code peer} is the requesting member, which is the leader itself for a local read. */
     record Read(long peer, long id, long index) {}
 
     private List<Read> forming = new ArrayList<>();
     private List<Read> underWay = List.of();
     private long round;
 
-    /** The newest round; messages sent from now on confirm it. */
+    /** Returns the number of the newest read round. Responses to messages that are sent from now on confirm it. */
     long current() {
         return round;
     }
@@ -31,16 +33,16 @@ final class ReadRounds {
         return !underWay.isEmpty();
     }
 
-    /** Registers a read; its index is the commit index of now. */
+    /** Queues a read for the next round, with the current commit index as its read index. */
     void add(long peer, long id, long commitIndex) {
         forming.add(new Read(peer, id, commitIndex));
     }
 
     /**
-     * Closes the forming round if none is under way.
+     * Starts a round for the queued reads, unless one is in flight.
      *
-     * @param commitIndex at least the index of every read, also of those that waited for the leader's first commit
-     * @return whether a new round has begun
+     * @param commitIndex the minimum read index, which matters for reads that arrived before the leader's first commit
+     * @return whether a round was started
      */
     boolean begin(long commitIndex) {
         if (!underWay.isEmpty() || forming.isEmpty()) {
@@ -56,7 +58,10 @@ final class ReadRounds {
         return true;
     }
 
-    /** Takes the reads under way if a quorum has confirmed their round. */
+    /**
+     * Removes and returns the reads in flight if a quorum has confirmed their round. Without that confirmation, a
+     * leader that was deposed without noticing would return stale data (§8).
+     */
     List<Read> takeConfirmed(Configuration configuration, LongUnaryOperator ackedRound) {
         if (underWay.isEmpty() || Quorum.reached(configuration, ackedRound) < round) {
             return List.of();
@@ -66,7 +71,7 @@ final class ReadRounds {
         return confirmed;
     }
 
-    /** Takes everything: the leadership is over. */
+    /** Removes and returns all pending reads, confirmed or not. */
     List<Read> takeAll() {
         List<Read> all = new ArrayList<>(underWay);
         all.addAll(forming);

@@ -8,16 +8,17 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repair mode: how a member that lost entries it may have acknowledged, or forgot a vote, becomes whole again.
+ * Repair mode, in which a member recovers after it has lost acknowledged entries or a vote. Raft assumes that this
+ * never happens (dissertation §3.8); ADR 0008 has the safety argument for this extension.
  *
- * <p>It has the leader append an entry of its own, the <em>marker</em>, under a number drawn in this life. When the
- * marker is committed and durable here, so is everything that was ever committed with the help of what this member said
- * before: the marker cannot have been proposed earlier than this life began. Until then the member does not campaign, and
- * votes for those only who have whatever it may have lost; while its term and vote are in doubt it does not vote at all,
- * and nothing that it says counts. ADR 0008 has the argument.
+ * <p>The member proposes a no-op entry, the <em>marker</em>, with the random ID of its current process run. The marker
+ * is newer than anything that the member acknowledged before the loss. Once the marker is committed and durable on this
+ * member, so is every entry that was committed with those acknowledgments.
  *
- * <p>It is whole when its disk says so, not before: others rely on it from then on, and it must not come back as one that
- * is not.
+ * <p>Until then, the member does not campaign, and votes only for candidates that have all entries it may have lost. If
+ * its term or vote may be lost too, it does not vote, and its responses do not count toward a quorum.
+ *
+ * <p>Repair ends only when its end is recorded on disk, because other members rely on this one from then on.
  */
 final class Repair {
     private final RaftServer server;
@@ -33,7 +34,7 @@ final class Repair {
     private long endsWith;
     private String why = "";
 
-    /** @param life unique to this life of this member */
+    /** Creates the repair state. {@code processRun} must be different on every start of this member. */
     Repair(RaftServer server, Restored restored, long life, long now) {
         this.server = server;
         this.log = server.log;
@@ -52,8 +53,9 @@ final class Repair {
     }
 
     /**
-     * Tells if this member may vote for a candidate whose log ends there: for every one that has all that this member may
-     * have acknowledged, as if it had not lost it. It must know its votes, and how much that was.
+     * Returns whether repair mode allows a vote for a candidate whose log ends at {@code last}. The candidate is
+     * compared with the log as it was before the loss; otherwise it could win without a committed entry (§5.4.1). A
+     * member that may have lost a vote, or does not know how many entries it lost, cannot vote at all.
      */
     boolean mayVoteFor(EntryId last) {
         return standing == Standing.WHOLE
@@ -64,26 +66,26 @@ final class Repair {
         return founding;
     }
 
-    /** An entry was appended. */
+    /** Records the index of an appended entry if it is this member's repair marker. */
     void onAppended(Entry entry) {
         if (isNeeded() && entry.source() == life && entry.kind() == EntryKind.NO_OP) {
             markerIndex = entry.index();
         }
     }
 
-    /** The log ends here now. */
+    /** Clears the repair marker if truncating the log to {@code lastIndex} has removed it. */
     void onCut(long lastIndex) {
         if (markerIndex > lastIndex) {
             markerIndex = 0;
         }
     }
 
-    /** The log starts anew behind a snapshot. */
+    /** Clears the repair marker after a snapshot has replaced the log. */
     void onReset() {
         markerIndex = 0;
     }
 
-    /** Ends a step: the marker has arrived, or is asked for; or the roll of the founders is called. */
+    /** Advances the repair or the cluster bootstrap. Called at the end of every step. */
     void step(long now) {
         if (!isNeeded() || endsWith != 0) {
             return;
@@ -96,7 +98,10 @@ final class Repair {
         }
     }
 
-    /** No vote is left that could have been given before: those others might count are of this term or earlier ones. */
+    /**
+     * Leaves repair mode to bootstrap the cluster. This member first uses up its vote in the highest term that any
+     * voter reported, because it may have voted in that term with a previous disk (§5.2).
+     */
     private void found(long now) {
         long term = Math.max(1, Math.max(server.term(), founding.latestTerm()));
         if (term > server.term()) {
@@ -108,7 +113,8 @@ final class Repair {
 
     private void repair(long now) {
         if (markerIndex != 0 && markerIndex <= Math.min(log.commitIndex(), log.durableIndex())) {
-            // Whatever vote of this term was forgotten, its leader is the only one there can be.
+            // This member may have lost its vote of this term. Recording a vote for the elected leader keeps it from
+            // voting for a second candidate (§5.2).
             server.persistent.spendVote(server.leader());
             end("received all entries up to index " + markerIndex + " from the leader");
         } else if (markerIndex == 0 && now >= nextMarkerAt) {
@@ -122,7 +128,7 @@ final class Repair {
         endsWith = server.persistent.endRepair();
     }
 
-    /** All batches up to this number are durable. */
+    /** Leaves repair mode once the disk batch that records the end of the repair is durable. */
     void onPersisted(long batch) {
         if (endsWith != 0 && batch >= endsWith) {
             endsWith = 0;
@@ -134,7 +140,7 @@ final class Repair {
         }
     }
 
-    /** When {@link #step} wants to be called next. */
+    /** Returns the time at which the next bootstrap probe or repair marker is due. */
     long deadline() {
         if (!isNeeded() || endsWith != 0) {
             return Long.MAX_VALUE;

@@ -10,18 +10,18 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * The log as the protocol sees it: the term of every entry, the newest entries themselves, and the pointers
- * {@code beforeFirst <= applied <= applying <= commit <= last} and {@code durable <= last}. While a member is refilled
- * its state machine may be ahead of what is left of the log; {@code applied} is then the larger.
+ * The in-memory view of the log: the term of every entry, the newest entries, and the indexes {@code beforeFirst <=
+ * applied <= applying <= commit <= last} and {@code durable <= last}. In repair mode, {@code applied} may be higher,
+ * because the state machine can be ahead of the surviving log.
  *
- * <p>Writes are handed out in numbered batches. A completed batch makes its entries durable only as far as no later
- * batch has cut them off again, even if the entries that stand there now look the same.
+ * <p>Writes are submitted in numbered batches. A completed batch makes only those entries durable that have not been
+ * truncated since, even if identical entries were appended again.
  */
 final class ReplicatedLog {
     private final TermIndex terms;
     private final LogTail tail;
     private final ArrayDeque<Issued> inFlight = new ArrayDeque<>();
-    /** What the state machine contains beyond a log that was lost, and is refilled. */
+    /** The applied index at startup if log entries were lost, otherwise 0. It may exceed the last log index. */
     private final long aheadIndex;
 
     private EntryId beforeFirst;
@@ -30,7 +30,7 @@ final class ReplicatedLog {
     private long applyingIndex;
     private long appliedIndex;
 
-    /** What a write in flight will have made durable; shrinks when its entries are cut off meanwhile. */
+    /** A disk write in flight, with the last index that it makes durable. Truncation lowers that index. */
     private static final class Issued {
         final long batch;
         final long term;
@@ -54,8 +54,8 @@ final class ReplicatedLog {
         this.durableIndex = lastIndex();
         this.appliedIndex = Math.max(beforeFirst.index(), restored.appliedIndex());
         if (restored.standing().hasLost()) {
-            // What is left may be an earlier state of the log: only a leader can tell what of it is committed. The
-            // state machine may be ahead: what it knows already is given to it again, and does nothing.
+            // The surviving log may be an outdated version, so only a leader can tell which entries are committed. The
+            // state machine may be ahead of the log; entries that it has already applied are skipped.
             this.aheadIndex = appliedIndex;
             this.applyingIndex = beforeFirst.index();
             this.commitIndex = beforeFirst.index();
@@ -68,11 +68,11 @@ final class ReplicatedLog {
         checkPointers();
     }
 
-    /** How the pointers stand to each other, always. */
+    /** Checks the required order of the applied, commit, durable and last indexes. */
     private void checkPointers() {
         checkOrder("index before the first entry", beforeFirst.index(), "applied index", appliedIndex);
-        checkOrder("applied index", appliedIndex, "index handed out to apply", Math.max(applyingIndex, aheadIndex));
-        checkOrder("index handed out to apply", applyingIndex, "commit index", commitIndex);
+        checkOrder("applied index", appliedIndex, "last index passed to the state machine", Math.max(applyingIndex, aheadIndex));
+        checkOrder("last index passed to the state machine", applyingIndex, "commit index", commitIndex);
         checkOrder("commit index", commitIndex, "last index", lastIndex());
         checkOrder("durable index", durableIndex, "last index", lastIndex());
     }
@@ -109,12 +109,12 @@ final class ReplicatedLog {
         return appliedIndex;
     }
 
-    /** The newest entries themselves. */
+    /** Returns the in-memory cache of the newest entries. */
     LogTail tail() {
         return tail;
     }
 
-    /** The term of an entry; {@link TermIndex#UNKNOWN} if it is compacted or not here yet. */
+    /** Returns the term of an entry, or {@link TermIndex#UNKNOWN} if it is compacted or after the end of the log. */
     long termAt(long index) {
         return index > lastIndex() || index < beforeFirst.index() ? TermIndex.UNKNOWN : terms.termAt(index);
     }
@@ -123,30 +123,35 @@ final class ReplicatedLog {
         return id.term() >= 0 && termAt(id.index()) == id.term();
     }
 
-    /** Where a leader should look next after {@code prev} was not found here: no earlier than it has to (§5.3, end). */
+    /**
+     * Returns the last local entry that could match the leader's log, after the consistency check failed for
+     * {@code prev}. The leader can then skip entire terms instead of single entries (end of §5.3).
+     */
     EntryId conflictHint(EntryId prev) {
         long index = terms.lastIndexOfTermAtMost(prev.term(), Math.min(prev.index(), lastIndex()));
         long term = termAt(index);
         return new EntryId(Math.max(term, 0), index);
     }
 
-    /** The largest index up to {@code hint.index} that may agree with a log that has {@code hint}. */
+    /** Returns the highest index at which this log could match a follower that sent the conflict hint {@code hint}. */
     long probeAfter(EntryId hint) {
         return hint.term() > 0
                 ? terms.lastIndexOfTermAtMost(hint.term(), Math.min(hint.index(), lastIndex()))
                 : hint.index();
     }
 
-    // ------------------------------------------------------------------------------------------- how it changes
 
-    /** Appends an entry behind the last one. */
+    /** Appends an entry, which must have the next index and must not have a lower term than the last entry. */
     void append(Entry entry) {
         checkNext(entry);
         terms.append(entry.index(), entry.term());
         tail.add(entry);
     }
 
-    /** Removes the entries from {@code index} on: they conflict with the leader's (§5.3). */
+    /**
+     * Removes the entries from {@code index} on, which conflict with the leader's (§5.3). They must be uncommitted: a
+     * committed entry may already be applied, so replacing it would make the state machines diverge (§5.4.3).
+     */
     void truncateFrom(long index) {
         check(
                 index > commitIndex,
@@ -158,14 +163,17 @@ final class ReplicatedLog {
         terms.truncateFrom(index);
         tail.truncateFrom(index);
         durableIndex = Math.min(durableIndex, lastIndex());
+        // Writes in flight contain the removed entries. Their completion must not mark the replacements as durable, or
+        // those would be acknowledged before they are on disk (figure 2).
         for (Issued issued : inFlight) {
             issued.lastIndex = Math.min(issued.lastIndex, lastIndex());
         }
     }
 
     /**
-     * Starts anew behind a snapshot, which is durable. That this log begins there is not, before the next batch is: if the
-     * snapshot were lost until then, the old log would look whole, and nobody would miss what it lacks.
+     * Discards the log and restarts it after a durable snapshot. The durable index advances only when the reset itself
+     * is on disk. If the snapshot were acknowledged earlier and then lost, the old log would look intact, and the loss
+     * would go undetected.
      */
     void reset(EntryId lastIncluded) {
         long index = lastIncluded.index();
@@ -183,7 +191,7 @@ final class ReplicatedLog {
         checkPointers();
     }
 
-    /** The state machine took over a snapshot whose last entry is in this log. */
+    /** Marks the entries up to {@code index} as committed and applied, because an installed snapshot includes them. */
     void skipTo(long index) {
         commitIndex = Math.max(commitIndex, index);
         applyingIndex = Math.max(applyingIndex, index);
@@ -191,7 +199,7 @@ final class ReplicatedLog {
         checkPointers();
     }
 
-    /** Entries before {@code firstIndex} are gone from the disk. */
+    /** Discards the entries before {@code firstIndex}, which compaction has deleted from disk. */
     void compactTo(long firstIndex) {
         long index = firstIndex - 1;
         if (index <= beforeFirst.index()) {
@@ -204,14 +212,16 @@ final class ReplicatedLog {
         checkPointers();
     }
 
-    // ---------------------------------------------------------------------- written, committed, applied
 
-    /** Notes that everything up to here, and the member's term, is being written. */
+    /** Records that a disk batch is writing the member's term and all entries appended so far. */
     void issued(long batch, long term) {
         inFlight.add(new Issued(batch, lastIndex(), term));
     }
 
-    /** Batches up to {@code batch} are durable; answers the newest term that is durable with them, 0 if none. */
+    /**
+     * Marks the batches up to {@code batch} as durable. Returns the newest term that they wrote, or 0 if none was
+     * pending.
+     */
     long persisted(long batch) {
         long term = 0;
         while (!inFlight.isEmpty() && inFlight.peekFirst().batch <= batch) {
@@ -233,7 +243,11 @@ final class ReplicatedLog {
         return true;
     }
 
-    /** Hands out what may be applied now: committed, durable here, and within the budget. */
+    /**
+     * Passes entries to the state machine in log order, within a byte budget. They must be committed, or another leader
+     * could still replace them (§5.3). They must also be durable on this member, or a crash could leave the state
+     * machine ahead of the log.
+     */
     void handOut(long maxBytes, Outbox outbox) {
         long limit = Math.min(commitIndex, durableIndex);
         while (applyingIndex < limit && applyingBytes(applyingIndex) < Math.max(1, maxBytes)) {
@@ -255,12 +269,12 @@ final class ReplicatedLog {
         }
     }
 
-    /** Tells if committed entries were not handed out yet: they are not durable here, or too many are being applied. */
+    /** Returns whether some committed entries have not been passed to the state machine yet. */
     boolean hasMoreToApply() {
         return applyingIndex < commitIndex;
     }
 
-    /** The bytes in memory that wait to be applied if everything up to {@code index} is handed out. */
+    /** Returns the size of the cached entries up to {@code index} that are not applied yet. */
     private long applyingBytes(long index) {
         return tail.bytes(Math.max(appliedIndex + 1, tail.first()), index);
     }
@@ -274,9 +288,9 @@ final class ReplicatedLog {
     }
 
     /**
-     * Lets go of entries in memory that are written and applied.
+     * Evicts durable, applied entries from the cache.
      *
-     * @param neededFrom from here on entries are to be sent
+     * @param neededFrom the first index that a peer still needs
      */
     void evict(long neededFrom) {
         tail.evict(Math.min(durableIndex, Math.min(applyingIndex, appliedIndex)), neededFrom);

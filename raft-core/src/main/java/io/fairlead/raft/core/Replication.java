@@ -6,9 +6,8 @@ import io.fairlead.raft.message.EntryId;
 import java.util.List;
 
 /**
- * A leader's stream of entries to each of its peers (§5.3): what the peer lacks from its nextIndex on, as much as may be
- * under way to it, from the log's tail in memory, from the disk, or, where the log does not go back so far, as a
- * snapshot.
+ * Sends log entries to each peer from its nextIndex on, as far as flow control allows (§5.3). Entries come from memory
+ * or from disk. A peer that needs compacted entries is offered a snapshot.
  */
 final class Replication {
     private final RaftServer server;
@@ -23,7 +22,7 @@ final class Replication {
         this.leadership = leadership;
     }
 
-    /** Sends a peer what it lacks and may be sent. */
+    /** Sends a peer its missing entries, as far as flow control allows. */
     void send(Progress progress, long now) {
         while (progress.maySend()
                 && (progress.nextIndex() <= log.lastIndex() || progress.state() == Progress.State.PROBE)) {
@@ -33,7 +32,7 @@ final class Replication {
         }
     }
 
-    /** Sends one AppendEntries; answers false if the entries must first be fetched from elsewhere. */
+    /** Sends one AppendEntries message. Returns false if a disk read or a snapshot is needed first. */
     private boolean sendNext(Progress progress, long now) {
         long next = progress.nextIndex();
         if (log.termAt(next - 1) == TermIndex.UNKNOWN || next <= progress.unreadable) {
@@ -52,7 +51,7 @@ final class Replication {
         return true;
     }
 
-    /** Asks a peer where its log ends, by an AppendEntries without entries. */
+    /** Sends an empty AppendEntries message, to check whether the peer has received the entries sent so far. */
     void probe(Progress progress, long now) {
         sendEntries(progress, List.of(), now);
     }
@@ -71,7 +70,8 @@ final class Replication {
             if (progress.state() == Progress.State.REPLICATE) {
                 progress.becomeProbe();
             }
-            progress.probeSent = true; // Until its next answer: a disk that fails is not to be asked at every step.
+            // Wait for the peer's next response, so that a failing disk is not read again in every step.
+            progress.probeSent = true;
         } else if (from == progress.nextIndex()
                 && progress.maySend()
                 && log.termAt(from - 1) != TermIndex.UNKNOWN

@@ -9,21 +9,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member finds on its disk when it starts.
+ * The state that a member recovers from disk when it starts.
  *
- * @param hardState term and vote as last written
+ * @param hardState the last written term and vote
  * @param beforeFirst the entry that precedes the log's first one: the snapshot or compaction point
  * @param last the log's last entry
  * @param terms the first entry of every term in the log, in order
- * @param configurations those in force at and behind {@code beforeFirst}, in order; the first one is the snapshot's or
- *     the initial one
+ * @param configurations the configuration that was active at {@code beforeFirst}, and all later ones, in order
  * @param tail the newest entries, ending with {@code last}
- * @param appliedIndex what the state machine already contains
- * @param standing what may have been lost; if it {@linkplain Standing#hasLost() has lost} entries, the log may be an
- *     earlier state of what it was, and end before {@code appliedIndex}
- * @param fresh whether this member has never taken part before
- * @param lostUpTo no entry that was lost is newer than this, in the order of the election rule (§5.4.1); null if nothing
- *     was lost, or nobody knows how much
+ * @param appliedIndex the last index that the state machine has applied
+ * @param standing the repair state; if the member {@linkplain Standing#hasLost() has lost} entries, the log may be
+ *     outdated and end before {@code appliedIndex}
+ * @param fresh whether this member has never taken part in the group
+ * @param lostUpTo an upper bound for the lost entries, in the up-to-date order of §5.4.1; null if nothing was lost or
+ *     the extent is unknown
  */
 public record Restored(
         HardState hardState,
@@ -37,7 +36,7 @@ public record Restored(
         boolean fresh,
         @Nullable EntryId lostUpTo) {
 
-    /** What is found where it is not known how much was lost, if anything. */
+    /** Creates a recovered state with no known upper bound for lost entries. */
     public Restored(
             HardState hardState,
             EntryId beforeFirst,
@@ -51,6 +50,6 @@ public record Restored(
         this(hardState, beforeFirst, last, terms, configurations, tail, appliedIndex, standing, fresh, null);
     }
 
-    /** A configuration and the entry that brought it; {@link EntryId#ZERO} for the initial one. */
+    /** A configuration and the ID of its log entry, which is {@link EntryId#ZERO} for the initial configuration. */
     public record ConfigurationAt(EntryId id, Configuration configuration) {}
 }

@@ -15,14 +15,17 @@ abstract sealed class Role {
         return name;
     }
 
-    /** Follows a leader or waits for one; also what learners and members outside the configuration are. */
+    /** Follows a leader or waits for one. Learners and members outside the configuration also have this role. */
     static final class Follower extends Role {
         Follower() {
             super("FOLLOWER");
         }
     }
 
-    /** Counts answers to votes; only the first of each voter counts. */
+    /**
+     * A role that collects votes. Only the first response of each voter counts; otherwise duplicated messages could
+     * make a minority look like a majority (§5.2).
+     */
     abstract static sealed class Campaign extends Role {
         final TreeSet<Long> granted = new TreeSet<>();
         final TreeSet<Long> refused = new TreeSet<>();
@@ -38,16 +41,16 @@ abstract sealed class Role {
         }
     }
 
-    /** Asks whether an election could be won (dissertation §9.6). */
+    /** Runs a pre-vote to find out whether an election could be won (dissertation §9.6). */
     static final class PreCandidate extends Campaign {
         PreCandidate() {
             super("PRE_CANDIDATE");
         }
     }
 
-    /** Stands for election (§5.2). */
+    /** Requests votes in an election (§5.2). */
     static final class Candidate extends Campaign {
-        /** The leader itself asked for this election. */
+        /** Whether this election is part of a leadership transfer. */
         final boolean transfer;
 
         Candidate(boolean transfer) {
@@ -56,7 +59,7 @@ abstract sealed class Role {
         }
     }
 
-    /** Leads: see {@link Leadership}. */
+    /** The leader role, whose state is in {@link Leadership}. */
     static final class Leader extends Role {
         final Leadership leadership;
 

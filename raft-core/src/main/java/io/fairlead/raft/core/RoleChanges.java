@@ -5,7 +5,7 @@ import static io.fairlead.raft.core.Invariant.check;
 import io.fairlead.raft.message.TimeoutNow;
 import org.jspecify.annotations.Nullable;
 
-/** The role a member plays now and the leader it knows: figure 4's transitions, and nobody else's. */
+/** Holds this member's role and its known leader, and performs all role transitions (figure 4). */
 final class RoleChanges {
     private final RaftServer server;
     private final PersistentState persistent;
@@ -23,12 +23,12 @@ final class RoleChanges {
         return role;
     }
 
-    /** The leadership of this member, if it leads. */
+    /** Returns the leader state, or null if this member is not the leader. */
     @Nullable Leadership leadership() {
         return role instanceof Role.Leader leading ? leading.leadership : null;
     }
 
-    /** The leader as far as known, 0 if not. */
+    /** Returns the ID of the known leader, or 0 if none is known. */
     long leader() {
         return leader;
     }
@@ -37,7 +37,7 @@ final class RoleChanges {
         return leader == other;
     }
 
-    /** A leader of our term or a later one spoke. */
+    /** Follows a leader of the current or a later term, and restarts the election timer (§5.2). */
     void followLeader(long from, long term, long now) {
         check(
                 term > persistent.term() || !(role instanceof Role.Leader),
@@ -48,7 +48,10 @@ final class RoleChanges {
         server.timer.heardLeader(now);
     }
 
-    /** A refused vote must not disturb the others, so the election timer goes on as it was. */
+    /**
+     * Becomes a follower in {@code term}. A running election timer is not restarted. Otherwise a candidate with a stale
+     * log could keep raising the term, and so keep better candidates from campaigning (figure 2).
+     */
     void becomeFollower(long term, long newLeader, String why, long now) {
         boolean wasLeader = role instanceof Role.Leader;
         persistent.enterTerm(term, 0);
@@ -58,7 +61,7 @@ final class RoleChanges {
         }
     }
 
-    /** A leader that lost its quorum stops leading in its own term (check-quorum). */
+    /** Makes the leader a follower without changing the term, for example after it has lost its quorum. */
     void stepDown(String why, long now) {
         becomeFollower(persistent.term(), 0, why, now);
     }
@@ -79,13 +82,13 @@ final class RoleChanges {
     }
 
     void becomeLeader(String why, long now) {
-        check(role instanceof Role.Candidate, "only a candidate becomes leader (figure 4)");
+        check(role instanceof Role.Candidate, "only a candidate may become the leader (figure 4)");
         check(persistent.isTermDurable(), "a leader's own vote is durable");
         Leadership leadership = new Leadership(server, now);
         become(new Role.Leader(leadership), self, why);
     }
 
-    /** The only way to change role; a role's private state dies with it. */
+    /** Switches the role and discards the state of the previous one. All role transitions use this method. */
     private void become(Role next, long newLeader, String why) {
         Role previous = role;
         role = next;
@@ -97,7 +100,10 @@ final class RoleChanges {
         server.outbox.roleChanged(server.role(), persistent.term(), leader, why);
     }
 
-    /** A leader that is no longer a voter, or not wanted as leader, lets the most complete one take over. */
+    /**
+     * Tells the most up-to-date voter to campaign, and steps down. Used when the leader loses its vote or gets priority
+     * 0.
+     */
     void handOverAndStepDown(Leadership leadership, long now) {
         Progress best = Successor.best(leadership, server.configuration(), Progress::isWhole);
         leadership.replicate(now);

@@ -1,17 +1,17 @@
 package io.fairlead.raft.core;
 
 /**
- * What the core needs to know of its surroundings. Times in nanoseconds.
+ * The settings of the consensus core.
  *
- * @param memberId who we are
- * @param electionTimeoutNanos the shortest election timeout E; each is drawn from [E, 2E)
- * @param heartbeatIntervalNanos how often an idle leader speaks
- * @param maxAppendBytes encoded entry bytes after which an AppendEntries is sent as it is
- * @param maxInflightMessages AppendEntries under way to one follower
- * @param maxInflightBytes entry bytes under way to one follower
- * @param maxUncommittedBytes payload bytes that may wait for commitment on a leader
- * @param maxApplyBytes payload bytes that may wait to be applied
- * @param logCacheBytes bytes of recent entries kept in memory while a peer needs them
+ * @param memberId the ID of this member
+ * @param electionTimeoutNanos the minimum election timeout E; each actual timeout is drawn from [E, 2E)
+ * @param heartbeatIntervalNanos the time between heartbeats
+ * @param maxAppendBytes the size limit for the encoded entries of one AppendEntries message
+ * @param maxInflightMessages the maximum number of AppendEntries messages in flight to one follower
+ * @param maxInflightBytes the maximum size of the entries in flight to one follower
+ * @param maxUncommittedBytes the maximum size of the uncommitted payloads on a leader
+ * @param maxApplyBytes the maximum size of the entries that are queued for the state machine
+ * @param logCacheBytes the size of the recent entries that are kept in memory while a peer needs them
  */
 public record ServerSettings(
         long memberId,

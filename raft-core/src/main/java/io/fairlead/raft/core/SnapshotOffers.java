@@ -4,9 +4,9 @@ import io.fairlead.raft.message.InstallSnapshot;
 import io.fairlead.raft.message.InstallSnapshotReply;
 import io.fairlead.raft.message.SnapshotMeta;
 
-/** What a leader does for peers that need what its log no longer has (§7). */
+/** Offers snapshots to peers that need entries which the leader's log no longer has (§7). */
 final class SnapshotOffers {
-    /** A peer whose snapshot makes no headway for so many election timeouts is offered one anew. */
+    /** The number of election timeouts without progress after which a snapshot is offered again. */
     private static final int IDLE_TIMEOUTS = 10;
 
     private final RaftServer server;
@@ -17,7 +17,7 @@ final class SnapshotOffers {
         this.leadership = leadership;
     }
 
-    /** Offers the newest snapshot, or has one made; a peer that does not answer has to wait. */
+    /** Offers the newest snapshot to a peer, or requests a newer one first. Unresponsive peers are skipped. */
     void offer(Progress progress, long now) {
         SnapshotMeta snapshot = server.newestSnapshot();
         long needed = Math.max(server.log.beforeFirst().index(), progress.unreadable);
@@ -48,7 +48,7 @@ final class SnapshotOffers {
         }
     }
 
-    /** A snapshot that does not move is taken for lost. */
+    /** Treats a snapshot transfer as failed if the peer has reported no progress for too long. */
     void expire(Progress progress, long now) {
         if (progress.state() == Progress.State.SNAPSHOT
                 && now - progress.pendingSnapshotSince() > IDLE_TIMEOUTS * server.settings.electionTimeoutNanos()) {

@@ -1,21 +1,21 @@
 package io.fairlead.raft.core;
 
 /**
- * The only randomness there is: specified to the bit, so that a seed means the same on every JVM.
+ * The core's only random number generator. A seed produces the same sequence on every JVM.
  *
- * <p><b>Threads:</b> its owner's.
+ * <p><b>Threads:</b> not thread-safe.
  *
  * <p><b>Source:</b> Steele, Lea, Flood: Fast splittable pseudorandom number generators (2014), the SplitMix64 mixer.
  */
 public final class SplitMix {
     private long state;
 
-    /** The numbers that belong to {@code seed}. */
+    /** Creates a generator with the given seed. */
     public SplitMix(long seed) {
         state = seed;
     }
 
-    /** The next number, which may be any. */
+    /** Returns the next random 64-bit value. */
     long next() {
         state += 0x9E3779B97F4A7C15L;
         long z = state;
@@ -24,13 +24,13 @@ public final class SplitMix {
         return z ^ (z >>> 31);
     }
 
-    /** The next number but 0, which stands for "none" in ids. */
+    /** Returns a random ID. It is never 0, which means "none". */
     public long nextId() {
         long id = next();
         return id != 0 ? id : next();
     }
 
-    /** Uniform in {@code [0, bound)}. */
+    /** Returns a uniformly distributed value in {@code [0, bound)}. */
     long below(long bound) {
         return Math.floorMod(next() >>> 1, bound);
     }

@@ -6,7 +6,7 @@ package io.fairlead.raft.core;
  * encourages an election that would need its vote nor becomes a candidate.
  */
 final class StalledDisk {
-    /** A write that waits for the longest election timeout has a sick disk; one that waits for so many, a dead one. */
+    /** A disk is considered stalled when a write has waited for this many minimum election timeouts. */
     private static final int SICK_TIMEOUTS = 2;
 
     private static final int DEAD_TIMEOUTS = 5;
@@ -30,7 +30,10 @@ final class StalledDisk {
         return nanos >= timeouts * server.settings.electionTimeoutNanos();
     }
 
-    /** The oldest write that is not synced waits for so long; 0 says that there is none. */
+    /**
+     * Records the age of the oldest unsynced write (0 if none). A leader with a stalled disk tries to transfer
+     * leadership.
+     */
     void onDelay(long oldestUnsyncedNanos, long now) {
         unsyncedNanos = oldestUnsyncedNanos;
         Leadership leadership = server.leadership();
@@ -44,7 +47,7 @@ final class StalledDisk {
                         && peer.isWhole()
                         && !waitsFor(SICK_TIMEOUTS, peer.unsyncedNanos));
         if (successor == null) {
-            return; // Nobody is better off.
+            return; // No healthy voter can take over, so remain the leader.
         }
         if (waitsFor(DEAD_TIMEOUTS, unsyncedNanos)) {
             server.roles.stepDown("the disk is stalled, and no other member took over", now);

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Who should lead next: whoever is nearest to having everything, then who is quickest to take over. */
+/** Chooses the next leader: by the most complete log, then the fastest disk, then the most recent response. */
 final class Successor {
     private static final Comparator<Progress> BY_FITNESS = Comparator.<Progress>comparingLong(Progress::matchIndex)
             .thenComparing(Comparator.<Progress>comparingLong(progress -> progress.unsyncedNanos)
@@ -14,7 +14,7 @@ final class Successor {
 
     private Successor() {}
 
-    /** The fittest voter that may lead and is {@code eligible}; among equals in this the one of the highest priority. */
+    /** Returns the most up-to-date {@code eligible} voter that may lead, or null. Priority breaks ties. */
     static @Nullable Progress best(Leadership leadership, Configuration configuration, Predicate<Progress> eligible) {
         return best(
                 leadership,
@@ -23,7 +23,7 @@ final class Successor {
                 BY_FITNESS.thenComparingInt(progress -> configuration.priority(progress.peer)));
     }
 
-    /** The {@code eligible} voter of the highest priority; among equals in this the fittest. */
+    /** Returns the {@code eligible} voter with the highest priority, or null. The more complete log breaks ties. */
     static @Nullable Progress mostWanted(
             Leadership leadership, Configuration configuration, Predicate<Progress> eligible) {
         return best(
@@ -45,7 +45,7 @@ final class Successor {
                 .orElse(null);
     }
 
-    /** Tells if a member votes in the configuration to come and is wanted as leader. */
+    /** Returns whether a member is a voter with a priority above 0. In a joint configuration, it must be in C_new. */
     static boolean mayLead(Configuration configuration, long member) {
         return configuration.voters().contains(member) && configuration.priority(member) > 0;
     }

@@ -4,9 +4,9 @@ import io.fairlead.raft.message.EntryId;
 import java.util.Arrays;
 import java.util.List;
 
-/** Knows the term of every entry in the log, as the places where terms begin: terms never fall along a log. */
+/** Maps log indexes to terms. Terms never decrease along a log, so only the first index of each term is stored. */
 final class TermIndex {
-    /** What is answered for an entry whose term is not known. */
+    /** The value returned for an entry whose term is not known. */
     static final long UNKNOWN = -1;
 
     private long[] firstIndexes = new long[16];
@@ -65,7 +65,7 @@ final class TermIndex {
         return run < 0 ? UNKNOWN : terms[run];
     }
 
-    /** The largest index up to {@code index} whose term is at most {@code term}, or that is compacted. */
+    /** Returns the highest index up to {@code index} whose term is at most {@code term}, or that is compacted. */
     long lastIndexOfTermAtMost(long term, long index) {
         int run = runOf(index);
         long candidate = index;

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 public final class UnknownMemberMessage {
     private UnknownMemberMessage() {}
 
-    /** Who is meant, who is known, and what to change. */
+    /** Returns a message that names the unknown member, the known members and the remedy. */
     public static String these(long memberId, Collection<Member> members) {
         return "member " + Long.toUnsignedString(memberId) + " is not one of the members "
                 + members.stream()

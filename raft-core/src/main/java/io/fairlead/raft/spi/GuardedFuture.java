@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public class GuardedFuture<T> extends CompletableFuture<T> {
     private final Runnable guard;
 
-    /** Once this is complete, a dependent stage no longer needs the guarded threads. */
+    /** The future that this stage depends on. Once it is complete, any thread may wait for this stage. */
     private final @Nullable CompletableFuture<?> source;
 
     /**
