@@ -218,7 +218,7 @@ final class Elections {
             refuse(request, refusal);
             return;
         }
-        server.persistent.vote(request.from());
+        server.persistent.vote(request.term(), request.from(), request.last());
         // Only a granted vote restarts the timer (figure 2). Otherwise a candidate that cannot win could keep the other
         // members from campaigning.
         server.timer.voted(now);

@@ -160,7 +160,7 @@ final class ReplicatedLog {
         check(
                 index > beforeFirst.index(),
                 () -> "entry " + index + " is removed, though the log starts after " + beforeFirst);
-        terms.truncateFrom(index);
+        checkOrder("first truncated index", index, "last index", lastIndex()); terms.truncateFrom(index);
         tail.truncateFrom(index);
         durableIndex = Math.min(durableIndex, lastIndex());
         // Writes in flight contain the removed entries. Their completion must not mark the replacements as durable, or
@@ -238,9 +238,7 @@ final class ReplicatedLog {
         if (index <= commitIndex) {
             return false;
         }
-        commitIndex = index;
-        checkPointers();
-        return true;
+        checkOrder("commit index", index, "last index", lastIndex()); commitIndex = index; checkPointers(); return true;
     }
 
     /**

@@ -195,6 +195,6 @@ class DurabilityScenariosTest {
     void a_second_vote_in_a_term_stops_the_member() {
         PersistentState state = Scene.of("1 term=2 vote=2: 1\n2: 1\n3: 1").core(1).persistent;
 
-        assertThatThrownBy(() -> state.vote(3)).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> state.vote(2, 3, new EntryId(1, 1))).isInstanceOf(InvariantViolation.class);
     }
 }
