@@ -22,7 +22,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.UUID;
 
-/** Who may know whom inside this module, and what keeps the core deterministic. */
+/** Checks the allowed dependencies between this module's packages, and that the core stays deterministic. */
 @AnalyzeClasses(packages = "io.fairlead.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "io.fairlead.raft";
@@ -55,7 +55,10 @@ class ArchitectureTest {
             .callMethod(UUID.class, "randomUUID")
             .allowEmptyShould(true);
 
-    /** The iteration order of these differs between runs, {@code Set.of} and {@code Map.of} included. */
+    /**
+     * Hash-based collections, including {@code Set.of} and {@code Map.of}, may iterate in a different order on each
+     * run.
+     */
     @ArchTest
     static final ArchRule core_has_no_collection_without_an_order = noClasses()
             .that()
@@ -92,7 +95,7 @@ class ArchitectureTest {
             .resideInAPackage(RUNTIME)
             .allowEmptyShould(true);
 
-    /** Groups without sessions pay nothing for them, and whoever embeds the library could have written them. */
+    /** Sessions use only the public API, so groups without sessions have no overhead from them. */
     @ArchTest
     static final ArchRule sessions_stand_on_the_public_interfaces = classes()
             .that()
@@ -117,7 +120,7 @@ class ArchitectureTest {
             .resideInAnyPackage(STORAGE, RUNTIME)
             .allowEmptyShould(true);
 
-    /** So GraalVM's native-image finds all there is by itself; META-INF/native-image has nothing to add. */
+    /** The library uses no reflection or resource lookup, so GraalVM native-image needs no configuration for it. */
     @ArchTest
     static final ArchRule nothing_is_found_by_its_name = noClasses()
             .should()

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Settings that cannot work are refused, with all reasons; those that are probably not meant are advised against. */
+/** Tests that invalid settings are rejected, and that questionable settings cause warnings. */
 class RaftConfigTest {
     @Test
     void theDefaultsNeedNoAdvice() {

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What may be recovered from a disaster, and what is said about it before. */
+/** Tests the safety checks of a disaster recovery plan, and the consequences that it reports. */
 class RecoveryPlanTest {
     private static final Configuration OF_FIVE = voters(5);
 
@@ -118,7 +118,7 @@ class RecoveryPlanTest {
                 .contains("are a majority");
     }
 
-    /** Two of three have new disks: they would not vote, and the third could not lead. */
+    /** Two of three members have empty disks and cannot vote, so the third cannot be elected. */
     @Test
     void members_that_have_lost_their_disks_are_no_majority() {
         Survivor base = survivor(1, voters(3), entry(3, 100));

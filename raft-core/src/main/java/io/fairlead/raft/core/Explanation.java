@@ -62,7 +62,6 @@ final class Explanation {
         }
     }
 
-
     private void searching() {
         if (server.timer.isUnwanted()) {
             say("this member was removed from the group: it must be added again before it can take part");
@@ -145,7 +144,6 @@ final class Explanation {
             default -> refusal.toString();
         };
     }
-
 
     private void following() {
         say("this member follows member " + server.leader() + " in term " + server.term() + "; last contact: "

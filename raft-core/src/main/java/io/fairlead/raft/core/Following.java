@@ -137,7 +137,8 @@ final class Following {
         acknowledge(server.leader(), Math.min(verifiedIndex(), log.lastIndex()), 0, 0);
     }
 
-    void commitTo(long index) { check(!server.leads(), "a leader must not take its commit index from another member (§5.3)");
+    void commitTo(long index) {
+        check(!server.leads(), "a leader must not take its commit index from another member (§5.3)");
         if (log.commitTo(index)) {
             server.changes.onCommitted();
         }

@@ -119,7 +119,8 @@ final class IncomingSnapshot {
      * entry is kept, because this member may have acknowledged later entries. Any other log is too short or conflicts
      * with the snapshot, and is discarded (figure 13, rules 6 and 7).
      */
-    void onInstalled(SnapshotMeta installed, long now) { check(installing && isComing(installed.id()), "only the requested snapshot may be installed");
+    void onInstalled(SnapshotMeta installed, long now) {
+        check(installing && isComing(installed.id()), "only the requested snapshot may be installed");
         snapshot = null;
         installing = false;
         EntryId last = installed.lastIncluded();

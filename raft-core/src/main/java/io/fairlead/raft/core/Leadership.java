@@ -389,16 +389,29 @@ final class Leadership {
      */
     void advanceCommit(long now) {
         long index = Quorum.reached(server.configuration(), this::matchIndexOf);
-        if (index > log.commitIndex() && log.termAt(index) == server.term()) { commitTo(index, now); } }
+        if (index > log.commitIndex() && log.termAt(index) == server.term()) {
+            commitTo(index, now);
+        }
+    }
 
     /** Commits the entries up to {@code index}, which must be an entry of this leader's term (§5.4.2). */
-    void commitTo(long index, long now) { Invariant.checkOrder("first index of the term", termStartIndex, "new commit index", index); releaseUncommittedBytes(index); log.commitTo(index); server.changes.onCommitted(); membership.onCommitted(now); }
+    void commitTo(long index, long now) {
+        Invariant.checkOrder("first index of the term", termStartIndex, "new commit index", index);
+        releaseUncommittedBytes(index);
+        log.commitTo(index);
+        server.changes.onCommitted();
+        membership.onCommitted(now);
+    }
 
     /**
      * Subtracts the payloads that are about to be committed from the count that limits proposals. The count stops at 0,
      * because configurations and entries of earlier terms were never added to it.
      */
-    private void releaseUncommittedBytes(long index) { long first = Math.max(log.commitIndex() + 1, log.tail().first()); long payloads = log.tail().bytes(first, index) - Entry.HEADER_BYTES * Math.max(0, index + 1 - first); uncommittedBytes = Math.max(0, uncommittedBytes - payloads); }
+    private void releaseUncommittedBytes(long index) {
+        long first = Math.max(log.commitIndex() + 1, log.tail().first());
+        long payloads = log.tail().bytes(first, index) - Entry.HEADER_BYTES * Math.max(0, index + 1 - first);
+        uncommittedBytes = Math.max(0, uncommittedBytes - payloads);
+    }
 
     /** Returns whether the leader's own pending sync is all that keeps a quorum from having more entries. */
     boolean lacksOnlyOwnDisk() {

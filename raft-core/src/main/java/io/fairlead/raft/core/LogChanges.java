@@ -32,7 +32,9 @@ final class LogChanges {
      * §4.1).
      */
     void append(Entry entry, long now) {
-        checkOrder("term of the appended entry", entry.term(), "current term", server.term()); check(!server.leads() || entry.term() == server.term(), "a leader may append only entries of its term (§5.3)"); log.append(entry);
+        checkOrder("term of the appended entry", entry.term(), "current term", server.term());
+        check(!server.leads() || entry.term() == server.term(), "a leader may append only entries of its term (§5.3)");
+        log.append(entry);
         server.repair.onAppended(entry);
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configurations.append(entry.id(), Configuration.decode(entry.payload()));
@@ -45,7 +47,8 @@ final class LogChanges {
      * would count majorities in a configuration that the group never adopted (dissertation §4.1).
      */
     void truncateFrom(long index, long now) {
-        check(!server.leads(), "a leader must not truncate its log (Leader Append-Only, §5.3)"); log.truncateFrom(index);
+        check(!server.leads(), "a leader must not truncate its log (Leader Append-Only, §5.3)");
+        log.truncateFrom(index);
         server.repair.onCut(index - 1);
         persistent.truncated(index);
         if (configurations.truncateFrom(index)) {
@@ -58,7 +61,10 @@ final class LogChanges {
      * will never receive the membership changes that the snapshot replaces (§7).
      */
     void reset(SnapshotMeta snapshot, long now) {
-        check(!server.leads(), "a leader must not replace its log (Leader Append-Only, §5.3)"); check(!log.contains(snapshot.lastIncluded()), "a log that matches the snapshot must be kept (figure 13)"); checkOrder("term of the snapshot", snapshot.lastIncluded().term(), "current term", server.term()); log.reset(snapshot.lastIncluded());
+        check(!server.leads(), "a leader must not replace its log (Leader Append-Only, §5.3)");
+        check(!log.contains(snapshot.lastIncluded()), "a log that matches the snapshot must be kept (figure 13)");
+        checkOrder("term of the snapshot", snapshot.lastIncluded().term(), "current term", server.term());
+        log.reset(snapshot.lastIncluded());
         server.repair.onReset();
         persistent.reset(snapshot.lastIncluded());
         long configurationTerm =

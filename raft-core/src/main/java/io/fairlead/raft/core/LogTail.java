@@ -74,7 +74,6 @@ final class LogTail {
         first = index + 1;
     }
 
-
     /** Returns an immutable list of the entries from {@code from} on that fit in {@code maxBytes}, but at least one. */
     List<Entry> entries(long from, int maxBytes) {
         long to = last;
@@ -107,7 +106,6 @@ final class LogTail {
     private long startOf(long index) {
         return index <= first ? start : ends[slot(index - 1)];
     }
-
 
     /** Evicts the entries before {@code index}. */
     void dropBefore(long index) {

@@ -71,7 +71,10 @@ final class PersistentState {
      * Records the vote of the current term, after checking the voting rules once more. Voting for two candidates could
      * elect two leaders (§5.2), and voting for an older log could lose committed entries (§5.4.1).
      */
-    void vote(long term, long candidate, EntryId candidateLast) { checkEqual("term of the vote request", term, "current term", currentTerm); check(votedFor == 0 || votedFor == candidate, "a member may vote only once per term (§5.2)"); check(candidateLast.isAtLeastAsUpToDateAs(log.last()), "a vote requires an up-to-date log (§5.4.1)");
+    void vote(long term, long candidate, EntryId candidateLast) {
+        checkEqual("term of the vote request", term, "current term", currentTerm);
+        check(votedFor == 0 || votedFor == candidate, "a member may vote only once per term (§5.2)");
+        check(candidateLast.isAtLeastAsUpToDateAs(log.last()), "a vote requires an up-to-date log (§5.4.1)");
         votedFor = candidate;
     }
 

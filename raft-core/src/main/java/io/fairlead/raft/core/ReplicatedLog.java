@@ -71,7 +71,11 @@ final class ReplicatedLog {
     /** Checks the required order of the applied, commit, durable and last indexes. */
     private void checkPointers() {
         checkOrder("index before the first entry", beforeFirst.index(), "applied index", appliedIndex);
-        checkOrder("applied index", appliedIndex, "last index passed to the state machine", Math.max(applyingIndex, aheadIndex));
+        checkOrder(
+                "applied index",
+                appliedIndex,
+                "last index passed to the state machine",
+                Math.max(applyingIndex, aheadIndex));
         checkOrder("last index passed to the state machine", applyingIndex, "commit index", commitIndex);
         checkOrder("commit index", commitIndex, "last index", lastIndex());
         checkOrder("durable index", durableIndex, "last index", lastIndex());
@@ -140,7 +144,6 @@ final class ReplicatedLog {
                 : hint.index();
     }
 
-
     /** Appends an entry, which must have the next index and must not have a lower term than the last entry. */
     void append(Entry entry) {
         checkNext(entry);
@@ -160,7 +163,8 @@ final class ReplicatedLog {
         check(
                 index > beforeFirst.index(),
                 () -> "entry " + index + " is removed, though the log starts after " + beforeFirst);
-        checkOrder("first truncated index", index, "last index", lastIndex()); terms.truncateFrom(index);
+        checkOrder("first truncated index", index, "last index", lastIndex());
+        terms.truncateFrom(index);
         tail.truncateFrom(index);
         durableIndex = Math.min(durableIndex, lastIndex());
         // Writes in flight contain the removed entries. Their completion must not mark the replacements as durable, or
@@ -212,7 +216,6 @@ final class ReplicatedLog {
         checkPointers();
     }
 
-
     /** Records that a disk batch is writing the member's term and all entries appended so far. */
     void issued(long batch, long term) {
         inFlight.add(new Issued(batch, lastIndex(), term));
@@ -238,7 +241,10 @@ final class ReplicatedLog {
         if (index <= commitIndex) {
             return false;
         }
-        checkOrder("commit index", index, "last index", lastIndex()); commitIndex = index; checkPointers(); return true;
+        checkOrder("commit index", index, "last index", lastIndex());
+        commitIndex = index;
+        checkPointers();
+        return true;
     }
 
     /**

@@ -74,7 +74,10 @@ final class RoleChanges {
         return campaign;
     }
 
-    void becomeCandidate(boolean byTransfer, long now) { check(leadership() == null, "a leader must not campaign (figure 4)"); check(!server.repair.isNeeded(), "a member in repair mode must not campaign"); check(!server.incoming.isUnderWay(), "a member that is receiving a snapshot must not campaign");
+    void becomeCandidate(boolean byTransfer, long now) {
+        check(leadership() == null, "a leader must not campaign (figure 4)");
+        check(!server.repair.isNeeded(), "a member in repair mode must not campaign");
+        check(!server.incoming.isUnderWay(), "a member that is receiving a snapshot must not campaign");
         server.timer.forgetLeader();
         persistent.enterTerm(persistent.term() + 1, self);
         become(new Role.Candidate(byTransfer), 0, byTransfer ? "leadership transfer" : "won the pre-vote");
@@ -83,7 +86,8 @@ final class RoleChanges {
 
     void becomeLeader(String why, long now) {
         check(role instanceof Role.Candidate, "only a candidate may become the leader (figure 4)");
-        check(persistent.isTermDurable(), "a new leader's own vote must be durable"); check(persistent.votedFor() == self, "a new leader must have voted for itself (§5.2)");
+        check(persistent.isTermDurable(), "a new leader's own vote must be durable");
+        check(persistent.votedFor() == self, "a new leader must have voted for itself (§5.2)");
         Leadership leadership = new Leadership(server, now);
         become(new Role.Leader(leadership), self, why);
     }

@@ -17,15 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One member on a {@link Scene}: a real core, a disk whose writes complete when the scene says so, and a state machine
- * that only counts.
- */
+/** One member of a {@link Scene}: a real core, with a fake disk and state machine that the test controls. */
 final class Actor implements Outbox {
     final long id;
     private final Scene scene;
 
-    // What is on disk.
+    // The state on disk, which survives a crash.
     final TreeMap<Long, Entry> disk = new TreeMap<>();
     HardState hardState = HardState.INITIAL;
     EntryId beforeFirst = EntryId.ZERO;
@@ -40,17 +37,17 @@ final class Actor implements Outbox {
     boolean fresh = true;
     boolean up;
 
-    @SuppressWarnings("NullAway") // Present as soon as the scene has begun.
+    @SuppressWarnings("NullAway") // Initialized in start().
     RaftServer server;
 
     /** Batches that the disk has not completed. */
     final List<PersistBatch> writing = new ArrayList<>();
 
-    /** Hand-outs that the state machine has not completed: the last index of each. */
+    /** The last index of each batch that the state machine has not finished applying. */
     final List<Long> applying = new ArrayList<>();
 
     boolean diskHeld;
-    /** The disk stops before the batch that makes this member whole. */
+    /** If true, the disk does not complete the batch that ends repair mode. */
     boolean repairHeld;
 
     boolean applyHeld;
@@ -64,19 +61,19 @@ final class Actor implements Outbox {
     final List<String> configurations = new ArrayList<>();
     final List<String> repairs = new ArrayList<>();
     final List<Entry> applied = new ArrayList<>();
-    /** Leaders that told it that it was removed. */
+    /** The IDs of the leaders that notified this member of its removal. */
     final List<Long> removedBy = new ArrayList<>();
 
-    /** For whom entries were read back from the disk. */
+    /** The peers for which entries were read from disk. */
     final List<Long> fedFromDisk = new ArrayList<>();
 
     final List<SnapshotMeta> fetching = new ArrayList<>();
-    /** Every snapshot that it was to take over. */
+    /** The snapshots that the core has asked to install. */
     final List<SnapshotMeta> installs = new ArrayList<>();
 
     private @Nullable SnapshotMeta installing;
 
-    /** Counts what the core asked for. */
+    /** The number of outputs that the core has produced. */
     private long effects;
 
     Actor(Scene scene, long id, Configuration initial) {
@@ -85,7 +82,7 @@ final class Actor implements Outbox {
         this.base = new ConfigurationAt(EntryId.ZERO, initial);
     }
 
-    /** Begins a life with what is on disk. */
+    /** Starts the member from the state on its disk. */
     void start() {
         up = true;
         List<Entry> tail = new ArrayList<>(disk.values());
@@ -121,7 +118,7 @@ final class Actor implements Outbox {
         input(core -> {});
     }
 
-    /** The process dies: what was not synced is lost. */
+    /** Simulates a crash, which loses all unsynced writes. */
     void crash() {
         up = false;
         writing.clear();
@@ -130,14 +127,14 @@ final class Actor implements Outbox {
         installing = null;
     }
 
-    /** One step of the core. */
+    /** Passes an input to the core, flushes it, and checks the safety properties. */
     void input(Consumer<RaftServer> input) {
         input.accept(server);
         server.flush(scene.now());
         scene.check(this);
     }
 
-    /** The disk completes its oldest batch; answers false if there is none. */
+    /** Completes the oldest pending disk write. Returns false if none can be completed. */
     boolean sync() {
         if (writing.isEmpty() || (repairHeld && writing.get(0).endsRepair())) {
             return false;
@@ -170,7 +167,7 @@ final class Actor implements Outbox {
         }
     }
 
-    /** The state machine completes its oldest hand-out; answers false if there is none. */
+    /** Finishes applying the oldest pending batch. Returns false if there is none. */
     boolean applyNext() {
         if (applying.isEmpty()) {
             return false;
@@ -180,16 +177,18 @@ final class Actor implements Outbox {
         return true;
     }
 
-    /** The runtime lets a completion wait for the next input if the core says that nothing can follow from it. */
+    /**
+     * Reports completed work to the core. Fails if that produces an output although the core said it could be deferred.
+     */
     private void completed(boolean awaited, String what, Consumer<RaftServer> completion) {
         long before = effects;
         input(completion);
         if (!awaited && effects != before) {
-            throw new AssertionError("member " + id + " did not wait for " + what + ", and something followed from it");
+            throw new AssertionError("member " + id + " did not wait for " + what + ", but it produced an output");
         }
     }
 
-    /** The snapshot that was asked for arrives and is installed. */
+    /** Completes the pending snapshot fetch and installs the snapshot. Returns false if there is none. */
     boolean takeInSnapshot() {
         if (fetching.isEmpty()) {
             return false;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The rounds in which a newcomer catches up before it gets its vote (dissertation §4.2.1). */
+/** Tests the rounds in which a learner catches up before it becomes a voter (dissertation §4.2.1). */
 class CatchUpTest {
     private static final long E = 150;
 
     private final CatchUp newcomer = new CatchUp(4, 100, 0);
 
-    /** The newcomer gets what was in the log when the round began, and meanwhile the log grows. */
+    /** Completes one catch-up round, during which the leader's log grows by 100 entries. */
     private void round(int number, long nanos, long now) {
         newcomer.look(100L * number, 100L * (number + 1), E, now + nanos);
     }

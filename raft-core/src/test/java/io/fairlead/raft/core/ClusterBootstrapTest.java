@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.SortedSet;
 import org.junit.jupiter.api.Test;
 
-/** Who begins with an empty disk founds the cluster, or has lost its disk: ADR 0008. */
+/** Tests that a member with an empty disk bootstraps a cluster only if none exists yet (ADR 0008). */
 class ClusterBootstrapTest {
     private static final long SECOND = 1_000 * CoreCluster.MILLIS;
 
@@ -84,7 +84,7 @@ class ClusterBootstrapTest {
         return member;
     }
 
-    /** Founder 3 does not come, and 4 is started in its place: 1 and 2 must not be in two clusters. */
+    /** Member 4 is started in place of member 3. Members 1 and 2 must not end up in two clusters. */
     @Test
     void a_founder_with_other_voters_is_not_taken_for_one() {
         cluster.node(3).crash();
@@ -103,7 +103,7 @@ class ClusterBootstrapTest {
         assertThat(other.standing).isEqualTo(Standing.UNPROVEN);
     }
 
-    /** It answered the others' calls, and was started again with other voters before it had founded anything. */
+    /** Member 3 responds to the bootstrap probes, and restarts with other voters before its own bootstrap finishes. */
     @Test
     void who_is_refilled_takes_the_members_from_the_log() {
         cluster.filter = message -> message.to() != 3 || !(message instanceof RollCallReply);
@@ -118,7 +118,7 @@ class ClusterBootstrapTest {
         assertThat(again.server.configuration().voters()).containsExactly(1L, 2L, 3L);
     }
 
-    /** Two have founded, and the others have been started with voters of their own since: no vote joins the clusters. */
+    /** Granting this vote could merge two clusters that were bootstrapped with different voters. */
     @Test
     void a_candidate_without_a_log_is_among_the_voters_of_whoever_votes_for_it() {
         Scene scene = Scene.of("1:\n2:\n3:\n4 outside:");
@@ -127,7 +127,7 @@ class ClusterBootstrapTest {
                 .isEqualTo(Refusal.REMOVED);
     }
 
-    // ------------------------------------------------------------------------------------- one founder alone
+    // The remaining tests mostly use a single core, and supply the responses of its peers.
 
     private final List<RaftMessage> sent = new ArrayList<>();
     private final List<PersistBatch> written = new ArrayList<>();
@@ -171,7 +171,7 @@ class ClusterBootstrapTest {
                 }
             });
 
-    /** Both others answer what they were asked last; the first of them has been in a term already. */
+    /** Responds to the pending bootstrap probes for members 2 and 3, reporting empty logs. */
     private void answer(long lifeOf2, long lifeOf3, long termOf2) {
         founder.flush(0);
         List<RaftMessage> calls = List.copyOf(sent);
@@ -244,7 +244,7 @@ class ClusterBootstrapTest {
         assertThat(differences).containsExactly("2 was started with leader leases, but this member without them");
     }
 
-    /** An answer that was given before the last of the others had said that its log is empty proves nothing. */
+    /** The second round needs new responses, to prove that all logs were empty at the same time. */
     @Test
     void answers_to_an_earlier_call_do_not_count_for_the_next() {
         long first = call();
@@ -263,10 +263,9 @@ class ClusterBootstrapTest {
         answer(22, 33, 0);
         answer(22, 33, 0);
         assertThat(written).hasSize(1);
-        assertThat(founder.term()).as("the term of a stranger").isEqualTo(1);
+        assertThat(founder.term()).as("the term of a non-voter is ignored").isEqualTo(1);
     }
 
-    /** Nothing is left of its log, but there was one. */
     @Test
     void who_has_lost_its_log_does_not_say_that_it_is_empty() {
         Scene scene = Scene.of("1:\n2:\n3 lost term=1:").forget();

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.raft.message.Heartbeat;
 import org.junit.jupiter.api.Test;
 
-/** When followers hear that an entry is committed. */
+/** Tests when followers are notified that an entry is committed. */
 class CommitNoticesTest {
     private final Scene scene = Scene.led(3);
 
-    /** A client at the leader writes again as soon as it is answered. */
+    /** Simulates a client that writes to the leader again as soon as it has a response. */
     private Scene writeInALoop() {
         for (int i = 0; i < 20; i++) {
             scene.pass(Scene.MILLIS / 10).propose(1).settle();

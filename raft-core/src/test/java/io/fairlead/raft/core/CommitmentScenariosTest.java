@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is committed, when, and who hears of it (§5.3, §5.4). */
+/** Tests when entries are committed, and how followers learn of it (§5.3, §5.4). */
 class CommitmentScenariosTest {
-    /** The index that a majority has, against counting. */
     @Test
     void quorumIndexAgainstCounting() {
         SplitMix random = new SplitMix(3);
@@ -43,7 +42,6 @@ class CommitmentScenariosTest {
         }
     }
 
-    /** Committed iff a majority has it on disk. */
     @ParameterizedTest
     @CsvSource({"1, 0, true", "3, 1, true", "3, 0, false", "5, 2, true", "5, 1, false"})
     void committedIffAMajorityHasIt(int voters, int answering, boolean committed) {
@@ -54,7 +52,6 @@ class CommitmentScenariosTest {
         assertThat(scene.log(1)).isEqualTo(committed ? "1 1 |" : "1 | 1");
     }
 
-    /** The own term's first entry commits all that was inherited. */
     @Test
     void noOpCommitsTheInheritedTail() {
         Scene scene =
@@ -62,7 +59,6 @@ class CommitmentScenariosTest {
         assertThat(scene.log(1)).isEqualTo("1 2 2 3 |");
     }
 
-    /** Learners get everything and decide nothing. */
     @Test
     void learnersDoNotCommit() {
         Scene scene = Scene.of("1:\n2:\n3:\n4 learner:\n5 learner:").elect(1).elapse(Scene.HEARTBEAT);
@@ -71,7 +67,7 @@ class CommitmentScenariosTest {
         assertThat(scene.log(1)).isEqualTo("1 | 1");
     }
 
-    /** The leader counts itself when its own disk is done, and not before (D§10.2.1). */
+    /** The leader writes to its disk in parallel with replication (dissertation §10.2.1). */
     @Test
     void leaderCountsItselfWhenItsOwnDiskIsDone() {
         Scene scene = Scene.led(3).isolate(3);
@@ -85,7 +81,7 @@ class CommitmentScenariosTest {
         assertThat(scene.log(1)).isEqualTo("1 1 |");
     }
 
-    /** The same: quicker followers may commit without the leader's disk; it applies when its own disk has it. */
+    /** The leader still waits for its own sync before it applies the entry. */
     @Test
     void followersMayBeQuickerThanTheLeadersDisk() {
         Scene scene = Scene.led(3);
@@ -95,7 +91,6 @@ class CommitmentScenariosTest {
         assertThat(scene.actor(1).applied).hasSize(1);
     }
 
-    /** Never back. */
     @Test
     void commitIndexNeverFalls() {
         Scene scene = Scene.led(3).propose(1).settle();
@@ -104,7 +99,6 @@ class CommitmentScenariosTest {
         assertThat(scene.core(2).commitIndex()).isEqualTo(2);
     }
 
-    /** The commit index in a heartbeat is one that the follower certainly has. */
     @Test
     void heartbeatNeverNamesMoreThanTheFollowerHas() {
         Scene scene = Scene.led(3)
@@ -117,7 +111,7 @@ class CommitmentScenariosTest {
         assertThat(scene.sent(Heartbeat.class, 3)).isNotEmpty().allMatch(beat -> beat.commitIndex() <= 1);
     }
 
-    /** If it ever does, acknowledged entries were lost, and the member stops rather than go on. */
+    /** A heartbeat that commits beyond the end of the log means that the member has lost acknowledged entries. */
     @Test
     void heartbeatBeyondTheLogStopsTheMember() {
         Scene scene = Scene.of("1 term=1: 1\n2:\n3:");
@@ -125,7 +119,6 @@ class CommitmentScenariosTest {
                 .hasMessageContaining("acknowledged entries were lost");
     }
 
-    /** Followers learn of a commitment by a message of its own, not with the next heartbeat. */
     @Test
     void followersLearnOfTheCommitmentAtOnce() {
         Scene scene = Scene.led(3);
@@ -136,7 +129,6 @@ class CommitmentScenariosTest {
         assertThat(scene.log(3)).isEqualTo("1 1 |");
     }
 
-    /** The state machine sees nothing that is not committed. */
     @Test
     void nothingIsAppliedBeforeItIsCommitted() {
         Scene scene = Scene.led(3)
@@ -148,7 +140,6 @@ class CommitmentScenariosTest {
         }
     }
 
-    /** After a restart of all, a leader applies everything again from where it stands. */
     @Test
     void restartedSingleMemberAppliesEverythingAgain() {
         Scene scene = Scene.of(1).elect(1).propose(1).propose(1).settle();
@@ -157,7 +148,6 @@ class CommitmentScenariosTest {
         assertThat(scene.actor(1).applied.stream().map(Entry::index)).containsExactly(1L, 2L, 3L, 4L);
     }
 
-    /** Through whoever leads. */
     @Test
     void proposalOfAFollowerReachesTheLeader() {
         Scene scene = Scene.led(3).propose(2).settle().propose(3).settle();
@@ -165,14 +155,12 @@ class CommitmentScenariosTest {
         scene.pass(Scene.E).elapse(Scene.HEARTBEAT);
     }
 
-    /** Without a leader a proposal is refused at once, and never applied. */
     @Test
     void proposalWithoutALeaderIsRefused() {
         Scene scene = Scene.of(3).propose(2);
         assertThat(scene.actor(2).refusedProposals).containsValue(Refusal.NOT_LEADER);
     }
 
-    /** A message that arrives twice appends once. */
     @Test
     void repeatedForwardedProposalIsAppendedOnce() {
         Scene scene = Scene.led(3).forget().propose(2);
@@ -181,7 +169,6 @@ class CommitmentScenariosTest {
         assertThat(scene.core(1).lastIndex()).isEqualTo(2);
     }
 
-    /** An answer to one peer releases only that one. */
     @Test
     void answerOfOnePeerReleasesOnlyThatOne() {
         Scene scene = Scene.of(3)

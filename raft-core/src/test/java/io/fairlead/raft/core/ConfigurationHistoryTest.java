@@ -9,7 +9,7 @@ import io.fairlead.raft.message.EntryId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which configuration is in force where in the log: the newest one, committed or not (§6). */
+/** Tests which configuration is active at each log index (§6). */
 class ConfigurationHistoryTest {
     private final ConfigurationHistory history =
             new ConfigurationHistory(List.of(at(0, "1 2 3"), at(4, "1 2"), at(7, "1 2 learners 4")));
@@ -28,7 +28,7 @@ class ConfigurationHistoryTest {
 
     @Test
     void what_is_cut_off_takes_its_configurations_along() {
-        assertThat(history.truncateFrom(8)).as("none of them").isFalse();
+        assertThat(history.truncateFrom(8)).as("no configuration is truncated").isFalse();
         assertThat(history.truncateFrom(7)).isTrue();
         assertThat(history.inForce()).isEqualTo(at(4, "1 2"));
         assertThat(history.truncateFrom(1)).isTrue();
@@ -41,19 +41,20 @@ class ConfigurationHistoryTest {
         assertThat(history.at(3)).isEqualTo(at(0, "1 2 3"));
         history.compactTo(4);
         assertThat(history.at(4)).isEqualTo(at(4, "1 2"));
-        assertThat(history.hadVote(3, 9)).as("forgotten with the entries").isFalse();
+        assertThat(history.hadVote(3, 9))
+                .as("compacted configurations are discarded")
+                .isFalse();
         history.compactTo(9);
         assertThat(history.inForce()).isEqualTo(at(7, "1 2 learners 4"));
     }
 
-    /** A member may start with one configuration alone, and asks what was in force before it. */
     @Test
     void before_the_oldest_one_that_is_known_there_is_no_other() {
         history.compactTo(7);
         assertThat(history.at(6)).isEqualTo(at(7, "1 2 learners 4"));
     }
 
-    /** A configuration of the old log would come back into force when the new one is cut. */
+    /** If old configurations were kept, a later truncation could make one of them active again. */
     @Test
     void behind_a_snapshot_nothing_is_left_of_what_was_before() {
         history.reset(new EntryId(2, 20), members("5 6"));
@@ -69,10 +70,10 @@ class ConfigurationHistoryTest {
         history.append(new EntryId(1, 9), members("1 2 4"));
         assertThat(history.hadVote(4, 8)).isFalse();
         assertThat(history.hadVote(4, 9)).isTrue();
-        assertThat(history.hadVote(3, 9)).as("it had one once").isTrue();
+        assertThat(history.hadVote(3, 9)).as("member 3 was a voter earlier").isTrue();
     }
 
-    /** Who has the entry that switched leases on has promised, whatever else it lacks. */
+    /** A voter grants leases once it has the entry that enabled them, even if it lacks later configurations. */
     @Test
     void leases_go_on_through_changes_of_the_membership() {
         history.append(new EntryId(1, 9), leased("1 2"));
@@ -81,7 +82,9 @@ class ConfigurationHistoryTest {
 
         history.append(new EntryId(1, 15), members("1 2 3"));
         history.append(new EntryId(1, 18), leased("1 2 3"));
-        assertThat(history.leasesSince()).as("after a break").isEqualTo(18);
+        assertThat(history.leasesSince())
+                .as("after leases were disabled and enabled again")
+                .isEqualTo(18);
     }
 
     private static Configuration leased(String words) {

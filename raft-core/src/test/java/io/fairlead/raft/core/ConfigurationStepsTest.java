@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steps from one configuration to another, without a cluster. */
 class ConfigurationStepsTest {
-    /** One voter's difference goes in one step, promotions included; more goes jointly. */
     @ParameterizedTest
     @CsvSource({
         "1 2 3, 1 2 3 4, false",
@@ -36,7 +35,6 @@ class ConfigurationStepsTest {
         assertThat(joint ? ConfigurationSteps.leaveJoint(first) : first).isEqualTo(members(target));
     }
 
-    /** The joint form says all that is needed to leave it. */
     @Test
     void jointFormOfADemotion() {
         Configuration joint = ConfigurationSteps.firstStep(members("1 2 3 learners 4"), members("1 4 5 learners 2"));
@@ -48,7 +46,6 @@ class ConfigurationStepsTest {
         assertThat(Configuration.decode(ByteBuffer.wrap(joint.encode()))).isEqualTo(joint);
     }
 
-    /** Random steps, written and read on the way, arrive where they should; each keeps a common quorum. */
     @Test
     void anyMembershipIsReachedAndEveryStepOverlaps() {
         SplitMix random = new SplitMix(5);
@@ -86,7 +83,7 @@ class ConfigurationStepsTest {
         return members((voters.isEmpty() ? "9 " : voters) + (learners.isEmpty() ? "" : "learners " + learners));
     }
 
-    /** No set decides in one configuration while all others together decide in the next (§6). */
+    /** Asserts, for random splits of the members, that two configurations have no disjoint quorums (§6). */
     private static void assertOverlap(Configuration one, Configuration next, SplitMix random) {
         for (int i = 0; i < 50; i++) {
             long chosen = random.next();
@@ -100,7 +97,6 @@ class ConfigurationStepsTest {
         return Quorum.vote(configuration, id -> (chosen >>> id & 1) == 1, id -> false) == Quorum.Outcome.WON;
     }
 
-    /** Votes against counting, in both halves, symmetric. */
     @Test
     void votesAgainstCounting() {
         SplitMix random = new SplitMix(9);
@@ -161,7 +157,6 @@ class ConfigurationStepsTest {
         return one == Quorum.Outcome.WON && other == Quorum.Outcome.WON ? Quorum.Outcome.WON : Quorum.Outcome.PENDING;
     }
 
-    /** Members in order, no id 0, nobody twice or with two parts. */
     @Test
     void whatAConfigurationRefuses() {
         assertThat(members("3 1 2").members().stream().map(Member::id)).containsExactly(1L, 2L, 3L);

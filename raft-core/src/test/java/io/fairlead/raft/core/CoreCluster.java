@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several cores on virtual time, with a network that delays, loses and repeats, and disks that forget what was not
- * synced. Checks figure 3 of the paper after every event.
+ * Runs several cores in virtual time, with a network that delays, drops and duplicates messages, and disks that lose
+ * unsynced writes. Checks Raft's safety properties (figure 3) after every event.
  */
 final class CoreCluster {
     static final long MILLIS = 1_000_000;
@@ -36,7 +36,7 @@ final class CoreCluster {
     final SplitMix random;
     long now = 1_000_000_000L;
 
-    /** Chance of loss and of repetition, in percent. */
+    /** The probability that a message is lost, in percent. */
     int lossPercent;
 
     int repeatPercent;
@@ -117,14 +117,14 @@ final class CoreCluster {
         throw new AssertionError("no leader after 4 s:\n" + this);
     }
 
-    /** Ends whatever goes wrong, starts who is down, and answers with who leads when all that has settled. */
+    /** Ends all faults, restarts crashed members, and returns the leader once the cluster is stable. */
     Node recover() {
         heal();
         lossPercent = 0;
         repeatPercent = 0;
         maxDelayNanos = MILLIS;
         nodes.values().stream().filter(node -> !node.up).forEach(Node::start);
-        run(4 * E); // A transfer that was under way has ended by now.
+        run(4 * E); // Long enough for any pending leadership transfer to end.
         return awaitLeader();
     }
 
@@ -147,7 +147,7 @@ final class CoreCluster {
         }
     }
 
-    /** Election safety, leader completeness, log matching and state machine safety (figure 3). */
+    /** Checks Election Safety, Leader Completeness and State Machine Safety (figure 3 of the Raft paper). */
     private void check(Node node) {
         if (!node.up) {
             return;
@@ -175,7 +175,7 @@ final class CoreCluster {
             }
         }
         if (server.commitIndex() < node.checkedCommit) {
-            throw new AssertionError("commit index fell");
+            throw new AssertionError("the commit index decreased");
         }
         node.checkedCommit = server.commitIndex();
     }
@@ -199,7 +199,7 @@ final class CoreCluster {
         long checkedCommit;
         long syncNanos = MILLIS / 5;
 
-        // The durable image.
+        // The state on disk, which survives a crash.
         final TreeMap<Long, Entry> log = new TreeMap<>();
         HardState hardState = HardState.INITIAL;
         EntryId beforeFirst = EntryId.ZERO;
@@ -209,16 +209,16 @@ final class CoreCluster {
 
         List<Long> snapshotState = List.of();
 
-        // The state machine: in memory.
+        // The in-memory state machine.
         List<Long> state = new ArrayList<>();
         long appliedIndex;
 
-        /** What the member knows of its losses; on disk. */
+        /** The repair state that is stored on disk. */
         Standing standing;
 
         @Nullable EntryId lostUpTo;
 
-        /** Whether the state machine keeps itself on disk. */
+        /** Whether the state machine is durable, and so survives a crash. */
         boolean keepsState;
 
         private final List<PersistBatch> history = new ArrayList<>();
@@ -246,7 +246,8 @@ final class CoreCluster {
             up = true;
             writing.clear();
             pendingInstall = null;
-            if (snapshot != null && !holds(snapshot.lastIncluded())) { // The crash came between it and the log.
+            // The member crashed after it stored the snapshot, but before it reset the log.
+            if (snapshot != null && !holds(snapshot.lastIncluded())) {
                 restartLog(snapshot.lastIncluded());
                 if (hardState.term() < lastTerm()) {
                     hardState = new HardState(lastTerm(), 0, hardState.commitIndex());
@@ -292,7 +293,7 @@ final class CoreCluster {
             scheduleTick();
         }
 
-        /** Kills the process: batches in flight are lost, wholly or from some batch on. */
+        /** Simulates a crash. Only a random prefix of the pending disk batches survives. */
         void crash() {
             int survive = writing.isEmpty() ? 0 : (int) random.below(writing.size() + 1);
             for (int i = 0; i < survive; i++) {
@@ -302,7 +303,7 @@ final class CoreCluster {
             life++;
         }
 
-        /** The disk of a member that is down loses all batches but the first {@code kept}, and maybe the votes in them. */
+        /** Makes a stopped member lose all but its first {@code kept} disk batches, and optionally its later votes. */
         void lose(int kept, boolean votesToo) {
             List<PersistBatch> left = new ArrayList<>(history.subList(0, Math.min(kept, history.size())));
             HardState newest = hardState;
@@ -400,7 +401,7 @@ final class CoreCluster {
 
         void takeSnapshot() {
             if (server.commitIndex() < appliedIndex) {
-                return; // The log of what is in the state machine is being refilled.
+                return; // The state machine is ahead of the log, which is still being repaired.
             }
             SnapshotMeta meta = new SnapshotMeta(
                     random.next(),
@@ -604,7 +605,7 @@ final class CoreCluster {
         @Override
         public void repaired(String why) {
             if (standing != Standing.WHOLE) {
-                throw new AssertionError("said to be whole before its disk said so: " + id);
+                throw new AssertionError("the end of repair was reported before it was durable: member " + id);
             }
         }
 

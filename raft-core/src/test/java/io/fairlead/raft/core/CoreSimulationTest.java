@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whole groups of cores under random faults; {@code -Dseed=N} repeats one. */
+/** Simulates Raft groups under random faults. {@code -Dseed=N} repeats one run. */
 class CoreSimulationTest {
     private static final int SEEDS = Integer.getInteger("seeds", 150);
 

@@ -21,9 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a completed write says, and what needs one. */
+/** Tests which state must be synced before a member acts on it. */
 class DurabilityScenariosTest {
-    /** An old write that completes late says nothing about what replaced it. */
     @Test
     void completionOfWhatWasOverwrittenSaysNothing() {
         Scene scene = Scene.of("1 term=1:\n2:\n3:");
@@ -45,7 +44,6 @@ class DurabilityScenariosTest {
         assertThat(scene.core(1).durableIndex()).isEqualTo(2);
     }
 
-    /** Two leaders may each cut something off in one step; what is on disk then is what is in the log. */
     @Test
     void whatIsCutOffTwiceIsOffTheDisk() {
         EntryId first = new EntryId(1, 1);
@@ -64,7 +62,6 @@ class DurabilityScenariosTest {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Nothing is said in a term before that term is on disk. */
     @Test
     void nothingIsSaidInATermThatIsNotOnDisk() {
         Scene scene = Scene.of(3);
@@ -76,7 +73,6 @@ class DurabilityScenariosTest {
         assertThat(scene.settle().sent(HeartbeatReply.class)).hasSize(1);
     }
 
-    /** A vote is remembered, also if the term was on disk before. */
     @Test
     void voteInATermThatIsKnownIsWritten() {
         Scene scene = Scene.of(3);
@@ -86,7 +82,6 @@ class DurabilityScenariosTest {
         assertThat(voteAnswer(scene.restart(3), vote(2, 3, 5, 0, 0))).isEqualTo(Refusal.ALREADY_VOTED);
     }
 
-    /** Of a candidate's writes only the one with its vote says that the vote is on disk. */
     @Test
     void completionOfAnEarlierWriteIsNoVote() {
         Scene scene = Scene.of("1 term=1:\n2:\n3:");
@@ -106,7 +101,7 @@ class DurabilityScenariosTest {
                 leader, 1, term, prev, 0, round, 1, append(term, prev, 0, terms).entries());
     }
 
-    /** What a member answers to messages that arrive together. */
+    /** Delivers messages to member 1 in one step, and returns its AppendEntries responses. */
     private static List<AppendEntriesReply> answers(Scene scene, RaftMessage... together) {
         scene.forget().actor(1).input(core -> {
             for (RaftMessage message : together) {
@@ -116,7 +111,6 @@ class DurabilityScenariosTest {
         return scene.settle().sent(AppendEntriesReply.class);
     }
 
-    /** Messages that arrive together get one answer, for the last entry and the newest round of any of them. */
     @Test
     void oneStepHasOneAcknowledgement() {
         Scene scene = Scene.of("1 term=1:\n2:\n3:");
@@ -128,7 +122,6 @@ class DurabilityScenariosTest {
                 });
     }
 
-    /** What a former leader sent is not acknowledged to the next one, though both arrive together. */
     @ParameterizedTest
     @ValueSource(longs = {2, 3})
     void nextLeaderIsToldOnlyWhatItSent(long next) {
@@ -144,7 +137,6 @@ class DurabilityScenariosTest {
                 });
     }
 
-    /** Whoever has gone on to a later term acknowledges nothing in the one before. */
     @Test
     void nothingIsAcknowledgedInATermThatIsOver() {
         Scene scene = Scene.of("1 term=1:\n2:\n3:");
@@ -154,7 +146,6 @@ class DurabilityScenariosTest {
         assertThat(scene.core(1).leader()).isEqualTo(3);
     }
 
-    /** An old write that completes behind a snapshot. */
     @Test
     void completionBehindASnapshotSaysNothing() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -176,7 +167,6 @@ class DurabilityScenariosTest {
         assertThat(scene.core(3).durableIndex()).isEqualTo(3);
     }
 
-    /** A change of term, of vote, and of entries alone each need a sync; a commit index does not. */
     @Test
     void whatNeedsASync() {
         Scene scene = Scene.of("1 term=1: 1\n2:\n3:");

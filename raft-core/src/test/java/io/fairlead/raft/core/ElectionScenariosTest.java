@@ -17,9 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may stand, who votes for whom, and who wins (§5.2, §5.4.1, dissertation §9.6; rules T, E). */
+/** Tests campaigning, voting and pre-vote (§5.2, §5.4.1, dissertation §9.6). */
 class ElectionScenariosTest {
-    /** A follower that hears nothing asks all others, and says how long its log is. */
     @Test
     void followerAsksAllOthersFirstAndKeepsItsTerm() {
         Scene scene = Scene.of("""
@@ -38,7 +37,6 @@ class ElectionScenariosTest {
                         new RequestPreVote(1, 2, 4, new EntryId(3, 3)), new RequestPreVote(1, 3, 4, new EntryId(3, 3)));
     }
 
-    /** With a quorum of asked ones it stands in the next term, and wins by a majority. */
     @ParameterizedTest
     @CsvSource({
         "1, 0, LEADER",
@@ -61,7 +59,6 @@ class ElectionScenariosTest {
                 .isEqualTo(role.equals("LEADER"));
     }
 
-    /** Where nobody else has a vote, nobody else leads: there is nothing to wait for. */
     @Test
     void theOnlyVoterStandsAtOnce() {
         Scene alone = Scene.of(1);
@@ -73,7 +70,6 @@ class ElectionScenariosTest {
         assertThat(three.role(1)).isEqualTo("FOLLOWER");
     }
 
-    /** A majority that refuses the vote itself makes the candidate a follower in its new term. */
     @Test
     void candidateThatIsRefusedByAMajorityFollows() {
         Scene scene = Scene.of(3).hold(RequestVote.class::isInstance);
@@ -89,7 +85,6 @@ class ElectionScenariosTest {
         assertThat(scene.core(1).leader()).isZero();
     }
 
-    /** One voter is enough, when its vote is on disk. */
     @Test
     void onlyVoterLeadsAsSoonAsItsVoteIsDurable() {
         Scene scene = Scene.of(1);
@@ -103,7 +98,6 @@ class ElectionScenariosTest {
         assertThat(scene.log(1)).isEqualTo("1 |");
     }
 
-    /** Requests for votes leave when term and vote are on disk, not before. */
     @Test
     void candidateAsksWhenItsOwnVoteIsDurable() {
         Scene scene = Scene.of(3);
@@ -112,13 +106,12 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("CANDIDATE");
         assertThat(scene.sent(RequestVote.class)).isEmpty();
 
-        // The power goes: the term was never used, and grants for it make no leader.
+        // The crash loses the new term, so votes for that term must not elect this member.
         scene.restart(1).deliver(new RequestVoteReply(2, 1, 1, Refusal.NONE, 0));
         scene.deliver(new RequestVoteReply(3, 1, 1, Refusal.NONE, 0));
         assertThat(scene.role(1)).isEqualTo("FOLLOWER");
     }
 
-    /** Nor is a vote promised before it is on disk, or forgotten after it. */
     @Test
     void voteIsDurableBeforeItIsTold() {
         Scene scene = Scene.of(3);
@@ -134,7 +127,6 @@ class ElectionScenariosTest {
         assertThat(voteAnswer(scene, vote(1, 3, 1, 0, 0))).isEqualTo(Refusal.NONE);
     }
 
-    /** The own vote becoming durable after the election was lost counts for nothing. */
     @Test
     void ownVoteOfALostElectionDoesNotCount() {
         Scene scene = Scene.of(3);
@@ -150,7 +142,6 @@ class ElectionScenariosTest {
         assertThat(scene.core(1).leader()).isEqualTo(3);
     }
 
-    /** The others may be quicker than the own disk; a candidate leads when its own vote is there, too. */
     @Test
     void a_majority_of_the_others_waits_for_the_candidates_own_vote() {
         Scene scene = Scene.of(3);
@@ -165,7 +156,6 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** Late answers of the round of questions neither elect a candidate nor disturb a leader. */
     @Test
     void lateAnswersOfAnEarlierRoundChangeNothing() {
         Scene scene = Scene.of(5)
@@ -194,7 +184,6 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("CANDIDATE");
     }
 
-    /** One answer a voter, and a refusal is none. */
     @Test
     void onlyTheFirstAnswerOfAVoterCounts() {
         Scene scene = Scene.of(5).hold(RequestVote.class::isInstance);
@@ -210,7 +199,6 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** A candidate that hears nothing asks again before it raises the term again. */
     @Test
     void candidateWithoutAnswersAsksAgainFirst() {
         Scene scene = Scene.of(3).drop(RequestVoteReply.class::isInstance);
@@ -222,7 +210,6 @@ class ElectionScenariosTest {
         assertThat(scene.core(1).term()).isEqualTo(1);
     }
 
-    /** Each in turn. */
     @Test
     void leadersInTurn() {
         Scene scene = Scene.of(3);
@@ -234,7 +221,6 @@ class ElectionScenariosTest {
         }
     }
 
-    /** A majority of older logs elects over one newer log, which is overwritten. */
     @Test
     void newerUncommittedEntryOfAMinorityIsOverwritten() {
         Scene scene = Scene.of("""
@@ -244,7 +230,7 @@ class ElectionScenariosTest {
                 4 term=2 vote=3:
                 5 term=2 vote=3:
                 """);
-        scene.timeout(1).settle(); // Learns of term 2 from the refusals.
+        scene.timeout(1).settle(); // Member 1 learns of term 2 from the rejections.
         assertThat(scene.core(1).term()).isEqualTo(2);
         scene.elect(1).elapse(Scene.HEARTBEAT);
 
@@ -253,7 +239,6 @@ class ElectionScenariosTest {
         }
     }
 
-    /** With pre-vote, a cut-off member with a short log disturbs nobody when it is back. */
     @Test
     void cutOffMemberDisturbsNobodyWhenItIsBack() {
         Scene scene = Scene.led(3).isolate(3).propose(1).elapse(5 * Scene.E);
@@ -266,7 +251,6 @@ class ElectionScenariosTest {
         assertThat(scene.log(3)).isEqualTo(scene.log(1));
     }
 
-    /** Two win the question, split the vote; a later round elects. */
     @Test
     void splitVoteIsResolvedByALaterRound() {
         Scene scene = Scene.of("""
@@ -284,7 +268,7 @@ class ElectionScenariosTest {
         assertThat(scene.leader()).isNotZero();
     }
 
-    /** The log comparison of §5.4.1; the voter's log ends with 2:2. */
+    /** Tests the up-to-date check of §5.4.1. The voter's last entry has term 2 and index 2. */
     @ParameterizedTest
     @CsvSource({
         "1, 1, LOG_BEHIND", "1, 3, LOG_BEHIND", "1, 100, LOG_BEHIND",
@@ -299,12 +283,13 @@ class ElectionScenariosTest {
                 """);
         assertThat(voteAnswer(scene, vote(1, 2, 4, lastTerm, lastIndex))).isEqualTo(expected);
         RequestPreVote question = new RequestPreVote(1, 3, 4, new EntryId(lastTerm, lastIndex));
-        assertThat(voteAnswer(scene, question)).as("asked first").isEqualTo(expected);
-        assertThat(scene.core(3).term()).as("a question changes nothing").isEqualTo(2);
+        assertThat(voteAnswer(scene, question)).as("pre-vote result").isEqualTo(expected);
+        assertThat(scene.core(3).term())
+                .as("a pre-vote does not change the term")
+                .isEqualTo(2);
         assertThat(scene.core(3).votedFor()).isZero();
     }
 
-    /** One vote a term, first come; the same candidate may ask again. */
     @Test
     void oneVoteATerm() {
         Scene scene = Scene.of(3);
@@ -314,7 +299,6 @@ class ElectionScenariosTest {
         assertThat(voteAnswer(scene, vote(2, 3, 2, 0, 0))).isEqualTo(Refusal.NONE);
     }
 
-    /** A term has one leader; who follows it, without having voted, elects no other one in that term. */
     @Test
     void whoFollowsALeaderElectsNobodyElseInItsTerm() {
         Scene scene = Scene.of(5).hold(m -> m instanceof RequestVote && m.to() == 5);
@@ -327,7 +311,6 @@ class ElectionScenariosTest {
         assertThat(scene.core(5).votedFor()).isZero();
     }
 
-    /** A vote counts in the term that it was given in, and in no later campaign. */
     @Test
     void votesOfAnEarlierTermElectNobody() {
         Scene scene = Scene.of(3).isolate(1);
@@ -343,7 +326,6 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** A candidate that is told of a later term gives up, and goes on from there. */
     @Test
     void refusalOfALaterTermEndsTheCampaign() {
         Scene scene = Scene.of(5).isolate(1);
@@ -355,7 +337,6 @@ class ElectionScenariosTest {
         assertThat(scene.core(1).term()).isEqualTo(7);
     }
 
-    /** Who would have voted for it in another term says nothing about the next one. */
     @Test
     void answersAboutAnotherTermDoNotCount() {
         Scene scene =
@@ -367,7 +348,6 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("CANDIDATE");
     }
 
-    /** In a term that has begun only who has the vote already may be told that it would get it. */
     @Test
     void onlyWhoHasTheVoteIsPromisedItAgain() {
         Scene scene = Scene.of(3);
@@ -383,7 +363,7 @@ class ElectionScenariosTest {
         assertThat(voteAnswer(scene, new RequestPreVote(1, 3, 4, EntryId.ZERO))).isEqualTo(Refusal.STALE_TERM);
     }
 
-    /** Who hears a live leader refuses in its own term, and that is an answer, too. */
+    /** Voters with a live leader reject a candidate without adopting its term. */
     @Test
     void a_majority_that_keeps_its_leader_ends_a_campaign_of_a_later_term() {
         Scene scene = Scene.of("1 term=4:\n2 term=4:\n3 term=4:").isolate(1);
@@ -395,7 +375,6 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("FOLLOWER");
     }
 
-    /** From any role. */
     @ParameterizedTest
     @ValueSource(strings = {"FOLLOWER", "PRE_CANDIDATE", "CANDIDATE", "LEARNER"})
     void votesInAnyRole(String role) {
@@ -419,7 +398,6 @@ class ElectionScenariosTest {
         assertThat(scene.core(3).votedFor()).isEqualTo(1);
     }
 
-    /** A question or a request of a lower term is answered, with the term. */
     @Test
     void lowerTermsAreToldTheTerm() {
         Scene scene = Scene.of("""
@@ -428,11 +406,12 @@ class ElectionScenariosTest {
                 """);
         assertThat(voteAnswer(scene, new RequestPreVote(2, 1, 4, new EntryId(3, 1))))
                 .isEqualTo(Refusal.STALE_TERM);
-        assertThat(scene.core(2).term()).as("and adopt it").isEqualTo(5);
+        assertThat(scene.core(2).term())
+                .as("the requester adopts the higher term")
+                .isEqualTo(5);
         assertThat(voteAnswer(scene, vote(2, 1, 4, 3, 1))).isEqualTo(Refusal.STALE_TERM);
     }
 
-    /** A member left behind in an old term comes back when the leader has died. */
     @Test
     void memberOfAnOldTermHelpsToElect() {
         Scene scene = Scene.of("""
@@ -447,7 +426,6 @@ class ElectionScenariosTest {
         assertThat(scene.log(3)).isEqualTo(scene.log(2));
     }
 
-    /** Newer logs in a low term and an old log in a high one find a leader. */
     @Test
     void highTermWithAnOldLogDoesNotBlockThoseWithNewerLogs() {
         Scene scene = Scene.of("""
@@ -461,7 +439,6 @@ class ElectionScenariosTest {
         assertThat(scene.core(2).term()).isGreaterThanOrEqualTo(8);
     }
 
-    /** Learners and strangers never stand. */
     @ParameterizedTest
     @ValueSource(strings = {"learner", "outside"})
     void whoHasNoVoteDoesNotStand(String part) {
@@ -482,7 +459,7 @@ class ElectionScenariosTest {
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** Not with a snapshot under way, since its configuration is not known yet. */
+    /** The snapshot may change the member's configuration. */
     @Test
     void nobodyStandsWhileASnapshotComesIn() {
         Scene scene = Scene.of(3).crash(3).elect(1);
@@ -496,7 +473,7 @@ class ElectionScenariosTest {
         assertThat(scene.role(3)).isEqualTo("FOLLOWER");
     }
 
-    /** The voter may lag behind the configuration that gives the candidate its vote. */
+    /** The voter may not have received the configuration that adds the candidate. */
     @Test
     void a_candidate_with_a_log_need_not_be_known_to_its_voters() {
         Scene scene = Scene.of("1: 1\n2: 1\n3: 1\n4 outside: 1");
@@ -505,7 +482,6 @@ class ElectionScenariosTest {
         assertThat(voteAnswer(scene, vote(4, 2, 2, 1, 2))).isEqualTo(Refusal.NONE);
     }
 
-    /** A member outside its own configuration follows and votes. */
     @Test
     void strangerFollowsAndVotes() {
         Scene scene = Scene.of("1:\n2:\n3 outside:");

@@ -8,9 +8,9 @@ import io.fairlead.raft.message.InstallSnapshot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Entries that a leader has read from its disk for a follower: what it does with them when they come. */
+/** Tests how a leader handles entries that it has read from disk for a lagging follower. */
 class EntriesFromDiskTest {
-    /** The last of three members has not got entries 2 to 4. */
+    /** Member 3 is missing entries 2 to 4. */
     private final Scene scene =
             Scene.led(3).isolate(3).propose(1).propose(1).propose(1).settle().forget();
 
@@ -50,7 +50,7 @@ class EntriesFromDiskTest {
                 .allSatisfy(message -> assertThat(message.prev().index()).isEqualTo(2));
     }
 
-    /** A leader is deposed while it reads, another one's entries take the place of its own (§5.3), and it leads again. */
+    /** During the disk read, the leader is deposed, its entries are overwritten (§5.3), and it is elected again. */
     @Test
     void they_are_not_sent_if_others_stand_there_by_now() {
         scene.heal().isolate(1).propose(1).settle();
@@ -66,7 +66,7 @@ class EntriesFromDiskTest {
                 .allSatisfy(message -> assertThat(message.entries()).doesNotContainAnyElementsOf(overwritten));
     }
 
-    /** The log was compacted meanwhile: nobody can tell any more whether the follower has what stands before them (§5.3). */
+    /** The consistency check needs the term of the preceding entry (§5.3). */
     @Test
     void they_are_not_sent_if_what_stands_before_them_is_gone() {
         List<Entry> read = entries(2, 4);
@@ -87,7 +87,7 @@ class EntriesFromDiskTest {
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** Else a disk that fails would be asked at every step. */
+    /** Without the pause, a failing disk would be read again in every step. */
     @Test
     void if_there_are_none_nothing_more_is_read_before_the_follower_has_answered() {
         progress.becomeReplicate();
@@ -97,14 +97,14 @@ class EntriesFromDiskTest {
         assertThat(progress.maySend()).isFalse();
     }
 
-    /** A disk that has nothing once may have been compacted just then. */
+    /** A single empty read may only mean that the log was compacted at that time. */
     @Test
     void if_there_are_none_twice_the_follower_needs_a_snapshot() {
         scene.heal();
         waitsFrom(2);
         read(2, List.of());
         assertThat(progress.unreadable).isZero();
-        assertThat(progress.maySend()).as("before it has answered").isFalse();
+        assertThat(progress.maySend()).as("before the follower responds").isFalse();
 
         progress.reading = true;
         read(2, List.of());

@@ -17,7 +17,7 @@ import io.fairlead.raft.message.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a member says about itself when somebody asks why there is no leader, or why it is slow. */
+/** Tests the diagnostics that explain why a group has no leader or is slow. */
 class ExplanationTest {
     private static List<String> explain(Scene scene, long id) {
         return scene.core(id).explain(scene.now());
@@ -43,7 +43,6 @@ class ExplanationTest {
                 .contains("members [3] are not responding; members [1] would vote for this member");
     }
 
-    /** What was refused before says nothing about the campaign that is under way. */
     @Test
     void only_refusals_of_the_newest_campaign_are_told() {
         Scene scene = Scene.of("1 term=2: 1 2\n2 term=2: 1 2 2\n3 term=2: 1\n4 term=2: 1\n5 term=2: 1");
@@ -122,20 +121,21 @@ class ExplanationTest {
         assertThat(explain(scene, 1)).contains("leadership is being transferred to member 2; proposals are waiting");
     }
 
-    /** Somebody who is in trouble must not read of troubles that are none. */
     @Test
     void whoeverWaitsForALeaderTellsNothingElse() {
         assertThat(explain(Scene.of(3), 2))
                 .containsExactly("no leader is known in term 0; last contact with a leader: never");
         assertThat(explain(Scene.of("1 lease:\n2:\n3:"), 2))
-                .as("a member that is new has promised nothing")
+                .as("a new member has granted no lease")
                 .hasSize(1);
 
         Scene scene = laterTerm(Scene.led(3), 2);
-        assertThat(explain(scene, 2)).as("without leases there is no promise").hasSize(1);
+        assertThat(explain(scene, 2))
+                .as("no lease is reported if leases are disabled")
+                .hasSize(1);
     }
 
-    /** Word of a later term reaches a follower, which has no leader then. */
+    /** Delivers a message with a higher term to a follower, which then knows no leader. */
     private static Scene laterTerm(Scene scene, long id) {
         return scene.deliver(new AppendEntriesReply(3, id, 9, false, 0, EntryId.ZERO, 0, 0, 0));
     }
@@ -162,7 +162,6 @@ class ExplanationTest {
                 .contains("this member is receiving a snapshot and does not start elections until it is installed");
     }
 
-    /** All have answered, and no disk has lost anything. */
     @Test
     void votersWhoRefuseAreNeitherSilentNorUnderRepair() {
         Scene scene = Scene.of("1 term=2: 1\n2 term=2: 1 2\n3 term=2: 1 2").timeout(1);
@@ -204,7 +203,7 @@ class ExplanationTest {
                         "this member is the leader in term 3",
                         "member 2 has lost data or is new, and does not count toward a quorum until it has recovered");
         assertThat(explain(doubtful.isolate(2).elapse(Scene.E + 2 * Scene.HEARTBEAT), 1))
-                .as("what it has lost matters when it is there again")
+                .as("data loss is not reported for an unreachable member")
                 .noneMatch(line -> line.contains("has lost"));
     }
 

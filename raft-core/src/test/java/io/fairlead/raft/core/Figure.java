@@ -12,16 +12,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the figures that {@linkplain Scene scenes} begin with. A line is {@code ID WORDS: TERMS}; the words are {@code
- * learner}, {@code outside} (nobody knows it yet), {@code lease} (for all), {@code term=}, {@code vote=}, {@code
- * priority=}, {@code unproven} (it began with an empty disk),
- * {@code doubt} (it may have lost a vote), {@code lost} (entries) and {@code lost=TERM:INDEX} (none newer than
- * this); a bar stands behind the last entry that is known to be committed.
+ * Parses the text diagram that describes the initial state of a {@link Scene}. Each line is one member, in the form
+ * {@code ID OPTIONS: TERMS}. The terms are those of its log entries, with a bar after the last committed one. The
+ * options are:
+ *
+ * <ul>
+ *   <li>{@code term=}, {@code vote=}, {@code priority=} and {@code learner}.
+ *   <li>{@code outside}: the member is not in the configuration.
+ *   <li>{@code lease}: the group uses leader leases.
+ *   <li>{@code unproven}: the member started with an empty disk.
+ *   <li>{@code doubt}: the member may have lost a vote.
+ *   <li>{@code lost} or {@code lost=TERM:INDEX}: the member has lost entries, at most up to the given one.
+ * </ul>
  */
 final class Figure {
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
-    /** One member as the figure shows it. */
+    /** The initial state of one member, parsed from one line of the diagram. */
     record Row(
             long id,
             Configuration configuration,
@@ -96,7 +103,7 @@ final class Figure {
         return null;
     }
 
-    /** A configuration in words: {@code "1 2 3"}, or {@code "1 2 learners 3"}. */
+    /** Parses a configuration such as {@code "1 2 3"} or {@code "1 2 learners 3"}. */
     static Configuration members(String words) {
         List<Member> members = new ArrayList<>();
         TreeSet<Long> voters = new TreeSet<>();

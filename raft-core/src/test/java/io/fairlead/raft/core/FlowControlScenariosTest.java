@@ -18,9 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How much is under way to whom, and how much is taken on. */
+/** Tests the limits on in-flight, uncommitted and cached entries. */
 class FlowControlScenariosTest {
-    /** To a peer whose log is not known, one message at a time. */
     @Test
     void probesOneAtATime() {
         Scene scene =
@@ -30,11 +29,10 @@ class FlowControlScenariosTest {
 
         scene.elapse(3 * Scene.HEARTBEAT);
         assertThat(scene.sent(AppendEntries.class))
-                .as("one for each heartbeat's answer")
+                .as("one probe per heartbeat response")
                 .hasSameSizeAs(scene.sent(HeartbeatReply.class));
     }
 
-    /** To one whose log is known, everything goes out as it comes. */
     @Test
     void sendsAheadToAPeerThatFollows() {
         Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance).forget();
@@ -43,19 +41,17 @@ class FlowControlScenariosTest {
         assertThat(scene.actor(1).progressOf(2).nextIndex()).isEqualTo(5);
     }
 
-    /** By bytes, with one message over. */
     @Test
     void windowIsFullByBytes() {
         Scene scene =
                 Scene.of("1:\n2:", limits(500, 100, 1000, 1 << 20)).elect(1).elapse(Scene.HEARTBEAT);
         scene.drop(AppendEntriesReply.class::isInstance).forget();
         for (int i = 0; i < 10; i++) {
-            scene.propose(1, 359); // 400 bytes with its header.
+            scene.propose(1, 359); // The entry takes 400 bytes, including its header.
         }
         assertThat(scene.sent(AppendEntries.class)).hasSize(3);
     }
 
-    /** By messages; what waits goes out together as soon as there is room. */
     @Test
     void batchesFormWhileTheWindowIsFull() {
         Scene scene = Scene.of("1:\n2:", limits(1 << 16, 4, 1 << 20, 1 << 20))
@@ -72,7 +68,6 @@ class FlowControlScenariosTest {
         assertThat(scene.log(2)).isEqualTo(scene.log(1)).endsWith("|");
     }
 
-    /** A follower that is far behind is fed from the disk; what the others need stays in memory. */
     @Test
     void slowFollowerDoesNotEvictWhatOthersNeed() {
         Scene scene = Scene.of(
@@ -87,12 +82,14 @@ class FlowControlScenariosTest {
         assertThat(inMemory(scene.core(1))).isBetween(20L, 40L);
 
         scene.heal().elapse(Scene.HEARTBEAT);
-        assertThat(inMemory(scene.core(1))).as("now nobody needs it").isLessThan(20L);
+        assertThat(inMemory(scene.core(1)))
+                .as("cached entries after all followers caught up")
+                .isLessThan(20L);
         assertThat(scene.log(3)).isEqualTo(scene.log(1));
         assertThat(scene.actor(1).fedFromDisk).isNotEmpty().containsOnly(3L);
     }
 
-    /** An old segment of the leader has a bad sector, and a follower needs what stood there. */
+    /** Simulates a bad sector in an old log segment that a follower still needs. */
     @Test
     void whatCannotBeReadIsTriedAgainOnceAndThenReplacedByASnapshot() {
         Scene scene = Scene.of(
@@ -110,7 +107,7 @@ class FlowControlScenariosTest {
 
         assertThat(scene.actor(1).fedFromDisk).hasSizeLessThan(20);
         assertThat(scene.sent(InstallSnapshot.class, 3))
-                .as("an older one does not help")
+                .as("the snapshot must include the unreadable entries")
                 .isNotEmpty()
                 .allMatch(offer -> offer.snapshot().lastIncluded().index() >= 60);
         assertThat(scene.core(3).commitIndex()).isEqualTo(scene.core(1).lastIndex());
@@ -120,7 +117,6 @@ class FlowControlScenariosTest {
         return new SnapshotMeta(100, scene.core(1).entryId(index), scene.core(1).configuration(), 1, 0, 0);
     }
 
-    /** What every follower has is not kept in memory for long; what one of them may still ask for is. */
     @Test
     void onlyWhatIsNeededStaysInMemory() {
         Scene scene = Scene.of(
@@ -159,7 +155,6 @@ class FlowControlScenariosTest {
                 bytes);
     }
 
-    /** Everything under way was lost; the follower still catches up. */
     @Test
     void wholeWindowLost() {
         Scene scene = Scene.of("1:\n2:", limits(1 << 16, 4, 1 << 20, 1 << 20))
@@ -173,7 +168,6 @@ class FlowControlScenariosTest {
         assertThat(scene.log(2)).isEqualTo(scene.log(1)).endsWith("|");
     }
 
-    /** A peer that was reported unreachable is back after a heartbeat. */
     @Test
     void unreachablePeerIsBackAfterAHeartbeat() {
         Scene scene = Scene.led(3);
@@ -183,7 +177,6 @@ class FlowControlScenariosTest {
         assertThat(scene.actor(1).progressOf(2).state()).isEqualTo(Progress.State.REPLICATE);
     }
 
-    /** One peer that swallows everything neither holds up the others nor its own heartbeats. */
     @Test
     void silentPeerStallsNobodyAndIsStillSpokenTo() {
         Scene scene = Scene.led(3).drop(m -> m.from() == 3);
@@ -195,7 +188,6 @@ class FlowControlScenariosTest {
         assertThat(scene.sent(Heartbeat.class, 3)).hasSizeGreaterThanOrEqualTo(2);
     }
 
-    /** What cannot be read is not skipped. */
     @Test
     void entriesThatCannotBeReadAreNotSkipped() {
         Scene scene = Scene.led(3).isolate(3);
@@ -207,7 +199,6 @@ class FlowControlScenariosTest {
         assertThat(scene.log(3)).isEqualTo(scene.log(1));
     }
 
-    /** The window's bytes against counting them again. */
     @Test
     void bytesUnderWayAgainstCounting() {
         SplitMix random = new SplitMix(7);
@@ -236,7 +227,6 @@ class FlowControlScenariosTest {
         }
     }
 
-    /** The window widens while answers are quick, however long the way, and narrows when messages queue up. */
     @ParameterizedTest
     @ValueSource(longs = {200_000, 50_000_000})
     void windowAdapts(long roundTrip) {
@@ -253,7 +243,7 @@ class FlowControlScenariosTest {
                 window.freeTo(i, now);
             }
         }
-        assertThat(window.window()).as("quick answers").isGreaterThan(100);
+        assertThat(window.window()).as("window after fast responses").isGreaterThan(100);
 
         for (int round = 0; round < 20; round++) {
             while (!window.isFull()) {
@@ -262,10 +252,10 @@ class FlowControlScenariosTest {
             now += 10 * roundTrip;
             window.freeTo(index, now);
         }
-        assertThat(window.window()).as("answers that waited").isLessThan(20);
+        assertThat(window.window()).as("window after slow responses").isLessThan(20);
     }
 
-    /** The limit holds, is given back by commitment, and lets one large entry pass alone. */
+    /** A single entry may exceed the limit if no other entry is uncommitted. */
     @Test
     void uncommittedBytesAreLimitedAndGivenBack() {
         Scene scene =
@@ -280,7 +270,7 @@ class FlowControlScenariosTest {
             assertThat(scene.actor(1).refusedProposals).containsValue(Refusal.OVERLOADED);
             scene.propose(1, 0);
             assertThat(scene.actor(1).refusedProposals)
-                    .as("an empty one always passes")
+                    .as("an empty proposal is always accepted")
                     .hasSize(1);
             scene.actor(1).refusedProposals.clear();
             scene.heal().elapse(2 * Scene.HEARTBEAT);
@@ -290,7 +280,6 @@ class FlowControlScenariosTest {
         assertThat(scene.core(1).commitIndex()).isEqualTo(scene.core(1).lastIndex());
     }
 
-    /** What is committed is given back to the byte, and what has no content is never held up. */
     @Test
     void onlyWhatIsNotCommittedCounts() {
         Scene scene =
@@ -316,7 +305,6 @@ class FlowControlScenariosTest {
         return Objects.requireNonNull(scene.core(1).leadership());
     }
 
-    /** An answer to one message does not make the leader send again what is under way behind it. */
     @Test
     void answersLetTheOthersGoOn() {
         Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance).forget();
@@ -325,7 +313,6 @@ class FlowControlScenariosTest {
         assertThat(scene.sent(AppendEntries.class, 2)).hasSize(3);
     }
 
-    /** Whoever acknowledges more than there is has another log, and is not believed. */
     @Test
     void answerBeyondTheLogCountsForNothing() {
         Scene scene = Scene.led(3).acknowledge(2, 1, 99);
@@ -333,7 +320,6 @@ class FlowControlScenariosTest {
         assertThat(scene.core(1).followers(scene.now())).allMatch(each -> each.matchIndex() == 1);
     }
 
-    /** All that was under way is lost, and the log has given up what would have to be sent again. */
     @Test
     void lostWindowBehindTheLogsStartBringsASnapshot() {
         Scene scene = Scene.of("1:\n2:\n3:", limits(4096, 4, 1 << 20, 1 << 20))
@@ -351,7 +337,6 @@ class FlowControlScenariosTest {
         assertThat(scene.core(3).commitIndex()).isEqualTo(21);
     }
 
-    /** And by losing leadership. */
     @Test
     void newLeadershipStartsFromZero() {
         Scene scene =
@@ -363,7 +348,6 @@ class FlowControlScenariosTest {
         assertThat(scene.actor(leader).refusedProposals).isEmpty();
     }
 
-    /** A new leader's work does not depend on the length of what is not committed. */
     @Test
     void newLeaderDoesNotScanItsLog() {
         Scene scene = Scene.of("1 term=1: 1" + " 1".repeat(5000) + "\n2 term=1: 1\n3 term=1: 1");
@@ -372,7 +356,6 @@ class FlowControlScenariosTest {
         assertThat(scene.core(1).lastIndex()).isEqualTo(5002);
     }
 
-    /** What may wait to be applied is limited by bytes; replication goes on meanwhile. */
     @Test
     void handOutsAreLimitedByBytes() {
         Scene scene = Scene.of(

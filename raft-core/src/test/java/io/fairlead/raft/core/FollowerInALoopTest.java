@@ -6,10 +6,9 @@ import io.fairlead.raft.message.ForwardProposalsReply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A follower that crashes again and again; each time its proposals are those of somebody new. */
+/** Tests a follower in a crash loop, which forwards proposals with a new process run ID after each restart. */
 @Tag("extended")
 class FollowerInALoopTest {
-    /** One follower that crashes in a loop is enough to have so many lives. */
     @Test
     void howeverOftenFollowersRestartTheirProposalsAreAppended() {
         Scene scene = Scene.led(3);
@@ -18,7 +17,7 @@ class FollowerInALoopTest {
             scene.forget().deliver(ForwardedProposalsTest.of(life, scene.core(1).term()));
             if (scene.core(1).lastIndex() == before) {
                 assertThat(scene.sent(ForwardProposalsReply.class))
-                        .as("refusals of life %d", life)
+                        .as("rejections for process run %d", life)
                         .hasSize(1);
                 assertThat(scene.core(1).term()).as("one new term is enough").isEqualTo(1);
                 scene.settle().elect(1);
@@ -26,7 +25,7 @@ class FollowerInALoopTest {
         }
         assertThat(scene.core(1).lastIndex()).isGreaterThan(20_000 - 10);
         assertThat(scene.core(1).term())
-                .as("the leader has given up a term to forget the lives in it")
+                .as("the leader stepped down to discard its records of process runs")
                 .isGreaterThan(1);
     }
 }

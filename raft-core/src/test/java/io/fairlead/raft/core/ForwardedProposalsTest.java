@@ -20,11 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A refusal says that the proposal will never be applied: it is told by those only who certainly did not append it. */
+/**
+ * Tests that a forwarded proposal is appended at most once, and is rejected only if it was certainly never appended.
+ */
 class ForwardedProposalsTest {
     private final List<RaftMessage> sent = new ArrayList<>();
 
-    /** A member that has just started gets a proposal that was meant for the leader of term 4. */
+    /** Starts a member, forwards it a proposal for the leader of term 4, and returns its responses. */
     private List<RaftMessage> answers(long restoredTerm, Standing standing) {
         RaftServer member = new RaftServer(
                 new ServerSettings(1, CoreCluster.E, CoreCluster.E / 3, 4096, 16, 1 << 20, 1 << 24, 1 << 20, 2048),
@@ -64,7 +66,7 @@ class ForwardedProposalsTest {
         assertThat(answers(4, Standing.WHOLE)).isEmpty();
     }
 
-    /** Seed 123912827550: the command was proposed again, and took effect twice. */
+    /** A wrong rejection would make the sender retry, and the command would be applied twice. */
     @Test
     void whoLostItsDiskMayHaveLedAnyTerm() {
         assertThat(answers(0, Standing.UNPROVEN)).isEmpty();
@@ -75,12 +77,12 @@ class ForwardedProposalsTest {
         return Entry.proposal(EntryKind.COMMAND, source, sequence, ByteBuffer.allocate(8));
     }
 
-    /** What follower 2 forwards in one of its lives to member 1, the leader of that term. */
+    /** Returns a proposal that the given process run of member 2 forwards to member 1. */
     static ForwardProposals of(long life, long leaderTerm) {
         return new ForwardProposals(2, 1, leaderTerm, life, 1, List.of(proposal(1000 + life, 1)));
     }
 
-    /** It was appended in its term: whoever were told that it was not would propose it again. */
+    /** The proposal was appended in its term, so a rejection would cause a second copy. */
     @Test
     void whatIsForgottenIsNeitherAppendedAgainNorRefused() {
         Scene scene = Scene.led(3).deliver(of(7, 1)).settle().elect(2).elect(1);
@@ -96,7 +98,6 @@ class ForwardedProposalsTest {
         assertThat(scene.sent(ForwardProposalsReply.class)).isEmpty();
     }
 
-    /** Only what was heard in earlier terms may be forgotten, however many followers there were. */
     @Test
     void whatCameTwiceInOneTermIsAppendedOnceHoweverManyCameBetween() {
         Scene scene = Scene.led(3);
@@ -117,10 +118,9 @@ class ForwardedProposalsTest {
         assertThat(scene.sent(ForwardProposalsReply.class)).isEmpty();
 
         scene.sent(ForwardProposals.class).forEach(scene::deliver);
-        assertThat(scene.core(1).lastIndex()).as("after it came twice").isEqualTo(3);
+        assertThat(scene.core(1).lastIndex()).as("after duplicate delivery").isEqualTo(3);
     }
 
-    /** The leader that it was meant for may have appended it: whoever leads now must not do it again. */
     @Test
     void whatWasMeantForAnEarlierLeaderIsRefused() {
         Scene scene = Scene.led(3).elect(2).elect(1).forget();
@@ -147,7 +147,6 @@ class ForwardedProposalsTest {
                         new ForwardProposalsReply(2, 3, 70, List.of(3L), Refusal.NOT_LEADER));
     }
 
-    /** Nobody else would ever answer it. */
     @Test
     void whatWaitsForALeaderWhenItsMemberBecomesOneIsRefused() {
         Scene scene = Scene.of(1).timeout(1);

@@ -15,23 +15,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Messages that come from nowhere, the answers that they get, and limits, for {@linkplain Scene scenes}. */
+/** Builds messages and settings for tests that use a {@link Scene}. */
 final class Given {
     private Given() {}
 
-    /** A candidate's request, with the last entry of its log. */
+    /** Returns a vote request from a candidate whose log ends at the given term and index. */
     static RequestVote vote(long from, long to, long term, long lastTerm, long lastIndex) {
         return new RequestVote(from, to, term, new EntryId(lastTerm, lastIndex), false);
     }
 
-    /** What a member answers when it is asked for its vote, or whether it would give it. */
+    /** Delivers a vote or pre-vote request. Returns the reason for its rejection, or {@code NONE} if it is granted. */
     static Refusal voteAnswer(Scene scene, RaftMessage request) {
         scene.forget().deliver(request).settle();
         RaftMessage reply = scene.sent.get(0);
         return reply instanceof RequestVoteReply real ? real.refusal() : ((RequestPreVoteReply) reply).refusal();
     }
 
-    /** AppendEntries from member 2, as leader, to member 1, with entries of these terms behind {@code prev}. */
+    /**
+     * Returns an AppendEntries request from member 2 to member 1, with entries of the given terms after {@code prev}.
+     */
     static AppendEntries append(long term, EntryId prev, long commit, long... terms) {
         List<Entry> entries = new ArrayList<>();
         for (long entryTerm : terms) {
@@ -41,14 +43,14 @@ final class Given {
         return new AppendEntries(2, 1, term, prev, commit, 0, 1, entries);
     }
 
-    /** What a member answers, when its disk is done. */
+    /** Delivers an AppendEntries request, completes the disk write, and returns the response. */
     static AppendEntriesReply appendAnswer(Scene scene, AppendEntries request) {
         scene.forget().deliver(request).settle();
         List<AppendEntriesReply> replies = scene.sent(AppendEntriesReply.class);
         return replies.get(replies.size() - 1);
     }
 
-    /** Limits of a message, of what is under way, and of what waits for commitment. */
+    /** Returns a function that sets the limits for message size, in-flight data and uncommitted bytes. */
     static UnaryOperator<ServerSettings> limits(int appendBytes, int messages, long bytes, long uncommitted) {
         return s -> new ServerSettings(
                 s.memberId(),

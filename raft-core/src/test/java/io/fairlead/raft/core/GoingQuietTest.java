@@ -9,7 +9,7 @@ import io.fairlead.raft.message.HeartbeatReply;
 import io.fairlead.raft.message.Standing;
 import org.junit.jupiter.api.Test;
 
-/** The time in which a leader says that the group goes quiet, and has not yet heard all agree (ADR 0012). */
+/** Tests the phase in which the leader has asked its followers to quiesce, but not all have confirmed (ADR 0012). */
 class GoingQuietTest {
     private final Scene scene = Scene.led(3);
 
@@ -21,7 +21,7 @@ class GoingQuietTest {
         return scene.sent(Heartbeat.class).stream().anyMatch(heartbeat -> heartbeat.quietLife() != 0);
     }
 
-    /** Up to the first heartbeat that says so; member 3 does not hear it, nor any later one. */
+    /** Runs until the leader asks its followers to quiesce. All such requests to member 3 are dropped. */
     private void sayItToAllButOne() {
         scene.drop(message -> message instanceof Heartbeat beat && beat.quietLife() != 0 && beat.to() == 3);
         for (int millis = 0; millis < 1000 && !hasSaidSo(); millis++) {
@@ -57,7 +57,7 @@ class GoingQuietTest {
         assertThat(hasSaidSo()).isFalse();
     }
 
-    /** Else the leader would fall silent while that follower listens, and be deposed by it. */
+    /** If the leader stopped its heartbeats while a follower still expects them, that follower would campaign. */
     @Test
     void the_agreement_to_an_earlier_quiet_does_not_count() {
         long earlier = scene.now();
@@ -80,7 +80,7 @@ class GoingQuietTest {
         assertThat(hasSaidSo()).isTrue();
     }
 
-    /** Only silence that was agreed on stands for an answer (dissertation §6.2). */
+    /** Check-quorum excuses missing responses only after all followers have quiesced (dissertation §6.2). */
     @Test
     void a_leader_that_is_cut_off_meanwhile_gains_no_time_by_waking() {
         sayItToAllButOne();

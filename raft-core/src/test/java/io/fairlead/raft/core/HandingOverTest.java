@@ -7,7 +7,7 @@ import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.TimeoutNow;
 import org.junit.jupiter.api.Test;
 
-/** When leadership is not handed over, or not yet, and that nobody is told of an end that had no beginning. */
+/** Tests the cases in which a leadership transfer is rejected, delayed or not attempted. */
 class HandingOverTest {
     private static final String PREFERRING_3 = "1:\n2:\n3 priority=5:";
 
@@ -46,7 +46,7 @@ class HandingOverTest {
         assertThat(scene.leader()).isEqualTo(2);
     }
 
-    /** Somebody else is wanted more, and is not there. */
+    /** The only member with a higher priority is down. */
     @Test
     void leadership_is_not_handed_to_one_who_is_wanted_no_more_than_its_leader() {
         Scene scene = Scene.of(PREFERRING_3).crash(3).elect(1).elapse(30 * Scene.E);
@@ -54,7 +54,7 @@ class HandingOverTest {
         assertThat(scene.sent(TimeoutNow.class)).isEmpty();
     }
 
-    /** While leadership is being handed over, commands have to wait: for nothing, if nobody can take it. */
+    /** A transfer blocks proposals, so the leader does not start one that cannot succeed. */
     @Test
     void leadership_is_not_offered_to_one_who_is_not_heard_or_lacks_entries() {
         Scene gone = Scene.of(PREFERRING_3).isolate(3).elect(1).heal().elapse(Scene.E);

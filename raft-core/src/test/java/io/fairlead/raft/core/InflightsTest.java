@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** How many messages may be under way to a follower, which its answers decide. */
+/** Tests how the limit on messages in flight to a follower adapts to its response times. */
 class InflightsTest {
     private static final int LIMIT = 64;
     private static final long QUICK = 1_000;
@@ -25,7 +25,7 @@ class InflightsTest {
         }
     }
 
-    /** Everything under way is answered, one message after the other, so long after it was sent. */
+    /** Acknowledges all messages in flight, in order, after a round trip of {@code nanos}. */
     private void answerAll(long nanos) {
         now += nanos;
         for (long index = lastIndex - window.count() + 1; index <= lastIndex; index++) {
@@ -62,7 +62,6 @@ class InflightsTest {
         assertThat(window.window()).isEqualTo(before);
     }
 
-    /** The messages that were behind it have waited in the same queue. */
     @Test
     void one_queue_narrows_the_window_once() {
         for (int round = 0; round < 100; round++) {
@@ -75,10 +74,9 @@ class InflightsTest {
 
         fill();
         answerAll(10 * QUICK);
-        assertThat(window.window()).as("the next queue").isEqualTo(LIMIT / 4);
+        assertThat(window.window()).as("after a second slow round").isEqualTo(LIMIT / 4);
     }
 
-    /** An answer that comes twice frees nothing, and says nothing about how long the way is. */
     @Test
     void an_old_answer_does_not_narrow_the_window() {
         int before = window.window();

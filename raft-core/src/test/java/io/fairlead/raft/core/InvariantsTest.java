@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 /** Breaks the preconditions of the core by calling its internal methods, and checks that old messages break none. */
 class InvariantsTest {
     /** Member 1 leads term 3, and no follower has received its no-op entry at index 3. */
-    private final Scene scene = Scene.of("1: 1 | 2\n2: 1 | 2\n3: 1 | 2").drop(AppendEntries.class::isInstance).elect(1);
+    private final Scene scene = Scene.of("1: 1 | 2\n2: 1 | 2\n3: 1 | 2")
+            .drop(AppendEntries.class::isInstance)
+            .elect(1);
 
     private final RaftServer leader = scene.core(1);
     private final RaftServer follower = scene.core(2);
@@ -65,13 +67,17 @@ class InvariantsTest {
 
     @Test
     void entry_from_a_future_term_cannot_be_appended() {
-        assertViolation("term of the appended entry", () -> follower.changes.append(Entry.noOp().stamp(4, 3), now));
+        assertViolation(
+                "term of the appended entry",
+                () -> follower.changes.append(Entry.noOp().stamp(4, 3), now));
         assertThat(follower.lastIndex()).isEqualTo(2);
     }
 
     @Test
     void leader_cannot_append_an_entry_from_an_earlier_term() {
-        assertViolation("only entries of its term", () -> leader.changes.append(Entry.noOp().stamp(2, 4), now));
+        assertViolation(
+                "only entries of its term",
+                () -> leader.changes.append(Entry.noOp().stamp(2, 4), now));
     }
 
     @Test
@@ -125,7 +131,8 @@ class InvariantsTest {
     @Test
     void replaying_old_messages_in_random_order_violates_no_invariant() {
         for (long seed = 0; seed < 20; seed++) {
-            Scene cluster = Scene.led(3).isolate(1).propose(1).elect(2).propose(3).settle();
+            Scene cluster =
+                    Scene.led(3).isolate(1).propose(1).elect(2).propose(3).settle();
             cluster.actor(2).compact(3);
             cluster.heal().elapse(Scene.E).transfer(2, 3);
             List<RaftMessage> history = cluster.sent;
@@ -142,7 +149,9 @@ class InvariantsTest {
             long leaderId = cluster.elapse(10 * Scene.E).leader();
             cluster.propose(leaderId).elapse(Scene.E);
             for (long id = 1; id <= 3; id++) {
-                assertThat(cluster.core(id).commitIndex()).as("seed %d", seed).isEqualTo(cluster.core(leaderId).lastIndex());
+                assertThat(cluster.core(id).commitIndex())
+                        .as("seed %d", seed)
+                        .isEqualTo(cluster.core(leaderId).lastIndex());
             }
         }
     }

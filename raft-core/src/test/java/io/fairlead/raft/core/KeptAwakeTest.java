@@ -10,14 +10,14 @@ import io.fairlead.raft.message.Standing;
 import io.fairlead.raft.message.TimeoutNow;
 import org.junit.jupiter.api.Test;
 
-/** A group does not go quiet while something is left to do that only a leader that speaks would see to (ADR 0012). */
+/** Tests the conditions that prevent a group from quiescing (ADR 0012). */
 class KeptAwakeTest {
     private static void staysAwake(Scene scene) {
         scene.elapse(10 * Scene.E);
         assertThat(scene.leader()).isEqualTo(1);
         assertThat(scene.core(1).isQuiet()).isFalse();
         assertThat(scene.sent(Heartbeat.class))
-                .as("nor is any follower told to stop listening")
+                .as("no follower is asked to quiesce")
                 .allMatch(heartbeat -> heartbeat.quietLife() == 0);
     }
 
@@ -32,7 +32,7 @@ class KeptAwakeTest {
         nodesKnowEachOther(scene);
         scene.actor(1).diskHeld = true;
         scene.propose(1).settle();
-        assertThat(scene.core(1).commitIndex()).as("the others have it").isEqualTo(2);
+        assertThat(scene.core(1).commitIndex()).as("committed by the followers").isEqualTo(2);
         staysAwake(scene);
 
         scene.actor(1).diskHeld = false;
@@ -51,7 +51,7 @@ class KeptAwakeTest {
         goesQuiet(scene.settle());
     }
 
-    /** If it slept, leadership would never get to whom it is meant for. */
+    /** A quiesced leader would never transfer leadership to the preferred member. */
     @Test
     void while_another_one_is_wanted_more_as_leader() {
         Scene scene =
@@ -64,7 +64,7 @@ class KeptAwakeTest {
         goesQuiet(scene);
     }
 
-    /** It looks for a successor whose disk is well. */
+    /** The leader must keep looking for a successor with a healthy disk. */
     @Test
     void while_the_leaders_disk_is_sick() {
         Scene scene = Scene.led(3);

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What of the log is in memory, and what is done about entries that are not. */
+/** Tests the in-memory cache of log entries. */
 class LogInMemoryTest {
     private static final int CACHE_BYTES = 64 * 49;
 
-    /** What was handed out to be applied: from, to, and how many entries came with it. */
+    /** The recorded apply calls, each with its index range and the number of entries passed. */
     private final List<String> handed = new ArrayList<>();
 
     private final Outbox outbox = new NoOutbox() {
@@ -32,7 +32,7 @@ class LogInMemoryTest {
         return Entry.proposal(EntryKind.COMMAND, 0, 0, ByteBuffer.allocate(8)).stamp(term, index);
     }
 
-    /** A log of so many entries of term 1, all committed, of which the newest are in memory. */
+    /** Returns a log of {@code last} committed entries of term 1, of which the newest {@code inMemory} are cached. */
     private static ReplicatedLog log(long last, int inMemory, long applied) {
         List<Entry> tail = new ArrayList<>();
         for (long index = last - inMemory + 1; index <= last; index++) {
@@ -85,11 +85,11 @@ class LogInMemoryTest {
         ReplicatedLog log = applied(100);
         assertThat(log.tail().isCrowded()).isTrue();
         log.evict(1);
-        assertThat(log.tail().first()).as("64 fit").isEqualTo(37);
+        assertThat(log.tail().first()).as("the cache holds 64 entries").isEqualTo(37);
         log.evict(60);
-        assertThat(log.tail().first()).as("from there on they are to be sent").isEqualTo(60);
+        assertThat(log.tail().first()).as("entries that a peer needs are kept").isEqualTo(60);
         log.evict(101);
-        assertThat(log.tail().first()).as("two are kept for latecomers").isEqualTo(99);
+        assertThat(log.tail().first()).as("two recent entries are always kept").isEqualTo(99);
         assertThat(log.tail().isCrowded()).isFalse();
     }
 
@@ -103,7 +103,7 @@ class LogInMemoryTest {
         assertThat(log.tail().first()).isEqualTo(51);
     }
 
-    /** Followers are sent the same entries one after the other, and often not as many of them. */
+    /** The cache reuses its last slice, and must not return it for a different range. */
     @Test
     void entries_are_those_that_are_asked_for_whatever_was_asked_before() {
         ReplicatedLog log = applied(9);
@@ -145,7 +145,9 @@ class LogInMemoryTest {
 
         log.issued(3, 7);
         log.persisted(2);
-        assertThat(log.durableIndex()).as("what was being written is gone").isEqualTo(50);
+        assertThat(log.durableIndex())
+                .as("a write from before the reset is ignored")
+                .isEqualTo(50);
         log.persisted(3);
         assertThat(log.durableIndex()).isEqualTo(300);
         log.append(entry(7, 301));

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How a follower's log becomes like its leader's (§5.3). */
+/** Tests how a follower's log is made to match the leader's (§5.3). */
 class LogMatchingScenariosTest {
-    /** The follower has 1 2 2, the first committed. */
+    /** The follower starts with entries of terms 1, 2 and 2. Only the first is committed. */
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
             value = {
-                // prev; entries; commit; the log after; answered index; hint, or ok
+                // Columns: previous entry; entry terms; leader commit; resulting log; response index; hint or ok.
                 "3:4; 3; 0; 1 | 2 2; 4; 2:3",
                 "3:3; 3; 0; 1 | 2 2; 3; 2:3",
                 "1:2; 3; 0; 1 | 2 2; 2; 1:1",
@@ -55,7 +55,6 @@ class LogMatchingScenariosTest {
         return new EntryId(Long.parseLong(words.substring(0, colon)), Long.parseLong(words.substring(colon + 1)));
     }
 
-    /** What neither knows does not match. */
     @Test
     void unknownTermMatchesNoUnknownEntry() {
         Scene scene = Scene.of("1 term=3: 1 | 2\n2:\n3:");
@@ -64,7 +63,6 @@ class LogMatchingScenariosTest {
                 .isFalse();
     }
 
-    /** What is committed is never replaced. */
     @Test
     void whatIsCommittedIsNeverReplaced() {
         Scene scene = Scene.of("1 term=3: 1 2 |\n2:\n3:");
@@ -74,24 +72,24 @@ class LogMatchingScenariosTest {
         assertThatThrownBy(() -> scene.core(1).log.truncateFrom(2)).isInstanceOf(InvariantViolation.class);
     }
 
-    /** A short append that comes late or twice does not cut off what followed. */
     @Test
     void lateDuplicateShortensNothing() {
         Scene scene = Scene.of("1 term=1:\n2:\n3:");
         scene.deliver(append(1, EntryId.ZERO, 0, 1, 1, 1, 1, 1)).settle();
         AppendEntriesReply reply = appendAnswer(scene, append(1, EntryId.ZERO, 0, 1, 1));
         assertThat(scene.log(1)).isEqualTo("1 1 1 1 1");
-        assertThat(reply.index()).as("what this message proves, not more").isEqualTo(2);
+        assertThat(reply.index()).as("only this request is acknowledged").isEqualTo(2);
     }
 
-    /** One answer for all appends of a step, and only when they are on disk. */
     @Test
     void successIsToldWhenItIsDurable() {
         Scene scene = Scene.of("1 term=1:\n2:\n3:");
         scene.actor(1).diskHeld = true;
         scene.forget().deliver(append(1, EntryId.ZERO, 1, 1, 1)).settle();
         assertThat(scene.sent(AppendEntriesReply.class)).isEmpty();
-        assertThat(scene.actor(1).applied).as("nor is it applied").isEmpty();
+        assertThat(scene.actor(1).applied)
+                .as("unsynced entries are not applied")
+                .isEmpty();
 
         scene.actor(1).diskHeld = false;
         scene.settle();
@@ -99,7 +97,6 @@ class LogMatchingScenariosTest {
         assertThat(scene.actor(1).applied).hasSize(1);
     }
 
-    /** Around the end of a snapshot, with every term. */
     @ParameterizedTest
     @CsvSource({"2, 1, ok", "2, 2, ok", "3, 1, no", "3, 2, ok", "4, 1, no", "4, 2, ok", "5, 2, no"})
     void aroundTheSnapshot(long prevIndex, long prevTerm, String expected) {
@@ -113,7 +110,6 @@ class LogMatchingScenariosTest {
         assertThat(scene.log(1)).isEqualTo("..3 2 |");
     }
 
-    /** Where a follower points, and where the leader looks next. */
     @ParameterizedTest
     @CsvSource({
         "1 2 2 4 4 4 4, 1 2 2 3 3 3 3 3 3 3 3, 3@7, 2@3",
@@ -135,7 +131,7 @@ class LogMatchingScenariosTest {
         assertThat(leader.termAt(next) + "@" + next).isEqualTo(probe);
     }
 
-    /** As many probes as terms at most, not as entries. */
+    /** The number of probes depends on the number of conflicting terms, not on the number of entries. */
     @Test
     void longDivergentTailTakesFewProbes() {
         StringBuilder figure = new StringBuilder("1 term=5: 1");
@@ -150,7 +146,6 @@ class LogMatchingScenariosTest {
                 .hasSizeLessThanOrEqualTo(4);
     }
 
-    /** A refusal that comes late lowers nothing. */
     @Test
     void lateRefusalLowersNothing() {
         Scene scene = Scene.led(3).propose(1).propose(1).settle();
@@ -165,7 +160,6 @@ class LogMatchingScenariosTest {
         assertThat(progress.nextIndex()).isGreaterThan(progress.matchIndex());
     }
 
-    /** Heartbeats and answers to them prove nothing about logs. */
     @Test
     void heartbeatsMoveNeitherMatchNorNext() {
         Scene scene = Scene.led(3).drop(AppendEntries.class::isInstance).propose(1);
@@ -176,7 +170,6 @@ class LogMatchingScenariosTest {
         assertThat(scene.core(1).commitIndex()).isEqualTo(1);
     }
 
-    /** What a member said in an earlier term says nothing about this one. */
     @Test
     void answersOfAnEarlierTermDoNotCount() {
         Scene scene = Scene.of("1 term=3: 1 1\n2 term=3: 1\n3 term=3: 1")

@@ -7,7 +7,7 @@ import io.fairlead.raft.message.Standing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Three members, more than one of which has lost something or is away: who still makes a quorum (ADR 0008). */
+/** Tests a group of three in which several members are down or have lost data (ADR 0008). */
 class LostQuorumTest {
     private static final long SECOND = 1_000 * CoreCluster.MILLIS;
 
@@ -43,7 +43,7 @@ class LostQuorumTest {
                         + "] there is no majority"));
     }
 
-    /** The log tells how far it went, though not all of what was in it: that is enough to know whom to elect. */
+    /** The member knows where its log ended before the loss, which is enough to compare it with a candidate's log. */
     @Test
     void who_has_lost_entries_votes_for_a_candidate_that_has_them() {
         proposeSome();

@@ -12,9 +12,8 @@ import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.SnapshotMeta;
 import org.junit.jupiter.api.Test;
 
-/** Restarts, pauses, slow disks, slow state machines, and what a leader does with its time. */
+/** Tests heartbeat timing, restarts, process pauses, slow disks and slow state machines. */
 class MemberLifeScenariosTest {
-    /** Only a leader speaks, to all, every heartbeat interval, and with nothing in its hands. */
     @Test
     void leaderSpeaksEveryHeartbeatInterval() {
         Scene scene = Scene.led(3).forget().elapse(10 * Scene.HEARTBEAT);
@@ -29,7 +28,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.sent).isEmpty();
     }
 
-    /** Beats that are late by a part of the interval do not push the later ones back. */
     @Test
     void lateBeatsDoNotPushTheLaterOnesBack() {
         Scene scene = Scene.led(3);
@@ -42,7 +40,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.core(1).nextDeadlineNanos()).isEqualTo(first + 200 * Scene.HEARTBEAT);
     }
 
-    /** A leader that was paused for long finds its place again, and the group a leader. */
     @Test
     void groupRecoversFromALongPauseOfItsLeader() {
         Scene scene = Scene.led(3).isolate(1).elapse(5 * Scene.E).heal().elapse(3 * Scene.E);
@@ -54,7 +51,6 @@ class MemberLifeScenariosTest {
         }
     }
 
-    /** A follower whose disk stands still for long goes on when it moves again, and nothing is left behind. */
     @Test
     void slowDiskHoldsUpNobodyAndCatchesUp() {
         Scene scene = Scene.led(3);
@@ -72,7 +68,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.actor(1).progressOf(3).inflights.bytes()).isZero();
     }
 
-    /** A busy state machine delays nobody's heartbeat. */
     @Test
     void busyStateMachineCausesNoElection() {
         Scene scene = Scene.led(3);
@@ -84,7 +79,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.core(1).term()).isEqualTo(1);
     }
 
-    /** Numbers near the largest. */
     @Test
     void termsNearTheLargest() {
         long term = Long.MAX_VALUE - 10;
@@ -94,7 +88,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.log(2)).endsWith("|");
     }
 
-    /** Each answer of a follower that lags brings it an append; one that has everything gets none. */
     @Test
     void answersOfALaggingFollowerBringItAppends() {
         Scene scene = Scene.led(3)
@@ -109,7 +102,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.sent(AppendEntries.class, 2)).isEmpty();
     }
 
-    /** A write that completes after the leadership has ended commits nothing. */
     @Test
     void writeThatCompletesAfterTheLeadershipCommitsNothing() {
         Scene scene = Scene.of(1).elect(1);
@@ -122,7 +114,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.core(1).commitIndex()).isEqualTo(1);
     }
 
-    /** A leader that inherits a configuration that is not committed does not change it yet. */
     @Test
     void newLeaderFirstCommitsTheConfigurationThatItInherits() {
         Scene scene = Scene.led(3).drop(m -> m instanceof AppendEntriesReply && m.to() == 1);
@@ -138,7 +129,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.actor(2).changes.get(2L)).contains("membership change is in progress");
     }
 
-    /** A restart from a snapshot and what follows it. */
     @Test
     void restartFromASnapshotAndItsTail() {
         Scene scene = Scene.led(3).propose(1).propose(1).propose(1).settle();
@@ -154,7 +144,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.core(2).appliedIndex()).isEqualTo(4);
     }
 
-    /** A leader whose first entry is not on disk may die; nothing that was acknowledged is lost. */
     @Test
     void leaderDiesRightAfterItsElection() {
         Scene scene = Scene.led(3).propose(1).settle().isolate(1);
@@ -164,7 +153,6 @@ class MemberLifeScenariosTest {
         assertThat(scene.log(scene.leader())).startsWith("1 1 ").endsWith("|");
     }
 
-    /** A leader's entries are not on disk before the term in which they came. */
     @Test
     void termIsOnDiskWithOrBeforeTheEntriesOfIt() {
         Scene scene = Scene.of(3).elect(1);
@@ -178,7 +166,6 @@ class MemberLifeScenariosTest {
                         .isLessThanOrEqualTo(scene.core(3).term()));
     }
 
-    /** A snapshot that contradicts what is committed stops the member. */
     @Test
     void snapshotThatContradictsTheLogStopsTheMember() {
         Scene scene = Scene.of("1 term=2: 1 2 |\n2 term=2:");
@@ -188,7 +175,6 @@ class MemberLifeScenariosTest {
                 .hasMessageContaining("contradicts the committed entry");
     }
 
-    /** Two leaders of one term are never taken for one. */
     @Test
     void twoLeadersOfOneTermStopTheMember() {
         Scene scene = Scene.led(3);
@@ -196,7 +182,6 @@ class MemberLifeScenariosTest {
                 .hasMessageContaining("both lead in term 1");
     }
 
-    /** Learners come and go, and so do addresses, without a change of voters. */
     @Test
     void learnersAndAddressesChangeInOneStep() {
         Scene scene = Scene.led(3)

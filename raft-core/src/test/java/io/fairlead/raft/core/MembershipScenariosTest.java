@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Who is a member, and how that changes (§6, dissertation §4). */
+/** Tests membership changes (§6, dissertation §4). */
 class MembershipScenariosTest {
     private static final long CHANGE = 1;
 
     private static String end(Scene scene, long leader) {
-        return scene.actor(leader).changes.getOrDefault(CHANGE, "under way");
+        return scene.actor(leader).changes.getOrDefault(CHANGE, "in progress");
     }
 
     @Test
@@ -40,7 +40,7 @@ class MembershipScenariosTest {
 
         assertThat(scene.core(1).configuration().voters()).containsExactly(1L, 2L, 3L);
         assertThat(scene.core(1).configuration().learners()).containsExactly(4L);
-        assertThat(end(scene, 1)).isEqualTo("under way");
+        assertThat(end(scene, 1)).isEqualTo("in progress");
 
         scene.heal().settle();
         assertThat(scene.core(1).configuration().voters()).containsExactly(1L, 2L, 3L, 4L);
@@ -48,7 +48,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 1)).isEqualTo("NONE: done");
     }
 
-    /** What was sent is not what was acknowledged. */
     @Test
     void nobodyIsPromotedForWhatWasOnlySentToIt() {
         Scene scene = Scene.of("""
@@ -65,7 +64,7 @@ class MembershipScenariosTest {
         assertThat(scene.core(1).configuration().isVoter(4)).isFalse();
     }
 
-    /** It has all entries on disk, and its marker has not come back yet: it does not vote. */
+    /** Returns a cluster whose new member has all entries, but is still in repair mode and cannot vote. */
     private static Scene withNewcomerInDoubt() {
         Scene scene = Scene.led(3).change(1, CHANGE, members("1 2 3 4")).settle();
         return scene.deliver(new AppendEntriesReply(
@@ -132,7 +131,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(1).configuration().contains(2)).isFalse();
     }
 
-    /** One voter more goes in one step. */
     @Test
     void oneVoterMoreNeedsNoJointConfiguration() {
         Scene scene = Scene.led(1).newcomer(2);
@@ -143,7 +141,6 @@ class MembershipScenariosTest {
         assertThat(scene.log(2)).isEqualTo(scene.log(1)).endsWith("|");
     }
 
-    /** Any N for M in one call, through one joint configuration that leaves by itself. */
     @Test
     void twoForTwoGoThroughOneJointConfigurationThatIsLeftByItself() {
         Scene scene = Scene.led(3).newcomer(4).newcomer(5);
@@ -158,7 +155,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 1)).isEqualTo("NONE: done");
     }
 
-    /** While joint, one half alone decides nothing. */
     @Test
     void whileJointBothHalvesMustAgree() {
         Scene scene = Scene.led(3).newcomer(4).newcomer(5);
@@ -171,14 +167,15 @@ class MembershipScenariosTest {
         long committed = scene.core(1).commitIndex();
 
         scene.propose(1).settle();
-        assertThat(scene.core(1).commitIndex()).as("old half only").isEqualTo(committed);
+        assertThat(scene.core(1).commitIndex())
+                .as("the old majority alone cannot commit")
+                .isEqualTo(committed);
 
         scene.heal().settle();
         assertThat(scene.core(1).configuration()).isEqualTo(members("1 4 5"));
         assertThat(scene.core(1).commitIndex()).isEqualTo(scene.core(1).lastIndex());
     }
 
-    /** A leader that inherits a joint configuration leaves it, once. */
     @Test
     void newLeaderLeavesAJointConfigurationThatItInherits() {
         Scene scene = Scene.led(3).newcomer(4).newcomer(5);
@@ -195,7 +192,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(2).configurations).containsOnlyOnce("[2, 4, 5] committed");
     }
 
-    /** Proposals in a joint configuration do not make it leave twice. */
     @Test
     void proposalsWhileJointLeaveItOnce() {
         Scene scene = Scene.led(3);
@@ -209,7 +205,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(1).configurations).containsOnlyOnce("[1]");
     }
 
-    /** A voter that becomes a learner keeps its old vote until the joint configuration is left. */
     @Test
     void voterBecomesLearnerWhenTheJointConfigurationIsLeft() {
         Scene scene = Scene.led(4);
@@ -226,7 +221,6 @@ class MembershipScenariosTest {
         assertThat(scene.role(3)).isEqualTo("LEARNER");
     }
 
-    /** Compare and set. */
     @Test
     void anotherVersionThanTheCallerSawIsRefused() {
         Scene scene = Scene.led(3);
@@ -291,7 +285,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 2)).startsWith("NOT_LEADER").contains("is not the leader");
     }
 
-    /** Those who vote now have to agree to the change, not only those who will. */
     @Test
     void quorumOfThoseWhoVoteNowIsNeededToo() {
         Scene scene = Scene.led(5).isolate(3).isolate(4).isolate(5).elapse(Scene.E + Scene.HEARTBEAT);
@@ -299,7 +292,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("[3, 4, 5]");
     }
 
-    /** It answers, but has no vote until it is whole. */
     @Test
     void whoIsUnderRepairMakesNoQuorum() {
         Scene scene = Scene.of("1: 1\n2: 1\n3 doubt: 1")
@@ -310,7 +302,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 1)).startsWith("NO_QUORUM").contains("[3]", "in repair mode");
     }
 
-    /** The newcomer has caught up, and the entry that made it a learner may still be lost. */
     @Test
     void nobodyIsPromotedBeforeTheStepBeforeIsCommitted() {
         Scene scene = Scene.led(3).newcomer(4);
@@ -323,7 +314,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 1)).isEqualTo("NONE: done");
     }
 
-    /** Nor does another change begin while the newcomers of the first catch up. */
     @Test
     void changeWaitsWhileNewcomersCatchUp() {
         Scene scene = Scene.led(3);
@@ -331,7 +321,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(1).changes.get(2L)).contains("membership change is in progress");
     }
 
-    /** What commits an earlier entry does not commit the joint configuration behind it. */
     @Test
     void jointConfigurationIsNotLeftBeforeItIsCommitted() {
         Scene scene = Scene.led(4).drop(AppendEntriesReply.class::isInstance);
@@ -342,7 +331,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(1).lastIndex()).isEqualTo(3);
     }
 
-    /** Listeners are told when a configuration is committed, once, and not when something before it is. */
     @Test
     void commitmentOfAConfigurationIsToldOnce() {
         Scene scene = Scene.led(3).drop(m -> m instanceof AppendEntriesReply);
@@ -355,7 +343,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(2).configurations).containsOnlyOnce("[1, 2] committed");
     }
 
-    /** Whoever watches the membership would be told of a change that there was not. */
     @Test
     void entriesThatAreCutOffWithoutAConfigurationChangeNoMembership() {
         Scene scene = Scene.of("1 term=2: 1 2\n2: 1 1 1\n3 term=2: 1").elect(1).elapse(Scene.HEARTBEAT);
@@ -363,17 +350,15 @@ class MembershipScenariosTest {
         assertThat(scene.actor(2).configurations).isEmpty();
     }
 
-    /** It takes a while to get the log, and longer to be whole: neither is a reason to give it up at once. */
     @Test
     void newcomerThatTakesItsTimeIsWaitedFor() {
         Scene scene = Scene.led(3).newcomer(4).hold(m -> m instanceof AppendEntriesReply && m.from() == 4);
         scene.change(1, CHANGE, members("1 2 3 4")).elapse(8 * Scene.E);
-        assertThat(end(scene, 1)).isEqualTo("under way");
+        assertThat(end(scene, 1)).isEqualTo("in progress");
         scene.heal().elapse(2 * Scene.E);
         assertThat(end(scene, 1)).isEqualTo("NONE: done");
     }
 
-    /** A second change is refused to its caller, not turned into something else. */
     @Test
     void oneChangeAtATime() {
         Scene scene = Scene.led(3);
@@ -387,7 +372,7 @@ class MembershipScenariosTest {
         assertThat(scene.core(1).lastIndex()).isEqualTo(last);
     }
 
-    /** Ongaro, 2015: a leader that has committed nothing of its own term changes nothing. */
+    /** Covers the bug in single-server membership changes that Ongaro reported in 2015. */
     @Test
     void leaderChangesNothingBeforeItsTermHasCommitted() {
         Scene scene = Scene.of(4);
@@ -399,7 +384,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(1).configuration()).isEqualTo(members("1 2 3 4"));
     }
 
-    /** What is there already may be asked for again. */
     @Test
     void sameMembershipTwiceAndThenAnother() {
         Scene scene = Scene.led(3);
@@ -411,7 +395,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(2).configuration()).isEqualTo(members("1 2"));
     }
 
-    /** An entry that waits for a removed member commits as soon as the change is in force. */
     @Test
     void removalOfASilentVoterCommitsWhatWaitedForIt() {
         Scene scene = Scene.led(2).isolate(2).elapse(Scene.E / 2).propose(1).settle();
@@ -423,7 +406,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 1)).isEqualTo("NONE: done");
     }
 
-    /** So does a read. */
     @Test
     void removalOfASilentVoterCompletesTheReadThatWaitedForIt() {
         Scene scene = Scene.led(2).isolate(2).elapse(Scene.E / 2).read(1, 7).settle();
@@ -434,7 +416,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(1).reads).containsKey(7L);
     }
 
-    /** Two voters become one by removing the leader. */
     @Test
     void leaderOfTwoRemovesItself() {
         Scene scene = Scene.led(2);
@@ -446,7 +427,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(2).configuration()).isEqualTo(members("2"));
     }
 
-    /** A leader that is being removed does not count itself. */
     @Test
     void leaderThatIsBeingRemovedDoesNotCountItself() {
         Scene scene = Scene.led(3);
@@ -454,12 +434,11 @@ class MembershipScenariosTest {
 
         scene.change(1, CHANGE, members("2 3")).settle();
         assertThat(scene.core(1).commitIndex())
-                .as("1 and 2 are no majority of 2 and 3")
+                .as("the new voters 2 and 3 must both acknowledge")
                 .isEqualTo(1);
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** It hands over, and is silent for ever after. */
     @Test
     void removedLeaderHandsOverAndKeepsSilent() {
         Scene scene = Scene.led(3);
@@ -475,7 +454,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(2).commitIndex()).isEqualTo(scene.core(3).commitIndex());
     }
 
-    /** A removed member is told once, by the entry itself; then nobody speaks to it any more. */
     @Test
     void removedMemberHearsOfItOnce() {
         Scene scene = Scene.led(3);
@@ -487,7 +465,6 @@ class MembershipScenariosTest {
         assertThat(scene.sent).noneMatch(m -> m.to() == 3 || m.from() == 3);
     }
 
-    /** A removed member that did not hear of it disturbs nobody. */
     @Test
     void removedMemberThatDidNotHearOfItDisturbsNobody() {
         Scene scene = Scene.led(3)
@@ -509,7 +486,6 @@ class MembershipScenariosTest {
                         + " from it");
     }
 
-    /** A voter that does not know yet that it is one answers votes. */
     @Test
     void learnerThatDoesNotKnowOfItsPromotionVotes() {
         Scene scene = Scene.led(2).newcomer(3);
@@ -525,7 +501,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(3).configuration().isVoter(3)).isTrue();
     }
 
-    /** A configuration counts as soon as it is in the log. */
     @Test
     void configurationIsInForceBeforeItIsCommittedOrApplied() {
         Scene scene = Scene.led(3);
@@ -533,11 +508,10 @@ class MembershipScenariosTest {
         scene.change(1, CHANGE, members("1 2")).settle().crash(3).crash(1);
 
         scene.timeout(2).settle();
-        assertThat(scene.role(2)).as("2 alone is no majority of 1 and 2").isEqualTo("PRE_CANDIDATE");
+        assertThat(scene.role(2)).as("member 2 also needs the vote of member 1").isEqualTo("PRE_CANDIDATE");
         assertThat(scene.core(2).configuration()).isEqualTo(members("1 2"));
     }
 
-    /** And no longer when it is cut off. */
     @Test
     void configurationThatIsCutOffIsNoLongerInForce() {
         Scene scene = Scene.led(3).isolate(1);
@@ -550,7 +524,6 @@ class MembershipScenariosTest {
         assertThat(end(scene, 1)).startsWith("NOT_LEADER");
     }
 
-    /** Whoever was removed by it stands for election as before. */
     @Test
     void memberWhoseRemovalIsCutOffStandsAgain() {
         Scene scene = Scene.led(5);
@@ -565,7 +538,7 @@ class MembershipScenariosTest {
         assertThat(scene.isolate(5).elapse(3 * Scene.E).role(5)).isEqualTo("PRE_CANDIDATE");
     }
 
-    /** Its vote is the last that it hears of, and it does not wait for a leader for ever. */
+    /** The promotion is the last message that the learner receives, so it must start the election timer. */
     @Test
     void learnerThatGetsItsVoteStandsWhenItsLeaderIsGone() {
         Scene scene = Scene.of("1:\n2:\n3 learner:").elect(1).elapse(Scene.HEARTBEAT);
@@ -583,7 +556,6 @@ class MembershipScenariosTest {
         return !append.entries().isEmpty();
     }
 
-    /** Learner and voter in turns. */
     @Test
     void learnerAndVoterInTurns() {
         Scene scene = Scene.led(3);
@@ -596,7 +568,6 @@ class MembershipScenariosTest {
         assertThat(scene.core(3).configuration()).isEqualTo(members("1 2 3"));
     }
 
-    /** A voter that was added just now does not make the leader resign. */
     @Test
     void freshVoterCountsAsHeard() {
         Scene scene = Scene.led(1).newcomer(2);
@@ -608,7 +579,7 @@ class MembershipScenariosTest {
         assertThat(scene.role(1)).isNotEqualTo("LEADER");
     }
 
-    /** Whoever comes back may have another disk: what its leader knew of it is forgotten, and of nobody else. */
+    /** A member that is added again may have a new disk. */
     @Test
     void who_is_added_again_is_asked_anew_what_it_has() {
         Scene scene = Scene.led(4).propose(1).settle().isolate(4);
@@ -627,7 +598,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(1).progressOf(2)).isSameAs(stays);
     }
 
-    /** It may be silent for a moment only; and as long as the entry is not committed it may yet stay. */
     @Test
     void a_removed_member_that_is_silent_is_spoken_to_for_a_while() {
         Scene scene = Scene.led(4).isolate(4).hold(AppendEntriesReply.class::isInstance);
@@ -640,7 +610,6 @@ class MembershipScenariosTest {
         assertThat(scene.sent(Heartbeat.class, 4)).isEmpty();
     }
 
-    /** A removal counts against a member when it is committed; until then it may be taken back. */
     @Test
     void nobody_is_removed_by_what_is_not_committed() {
         Scene scene = Scene.led(3).drop(AppendEntriesReply.class::isInstance);
@@ -652,11 +621,11 @@ class MembershipScenariosTest {
         assertThat(scene.core(3).isRemoved()).isTrue();
         scene.actor(3).compact(scene.core(3).lastIndex());
         assertThat(scene.core(3).isRemoved())
-                .as("nor does it forget that it had a vote")
+                .as("still removed after compaction")
                 .isTrue();
     }
 
-    /** It listens for five election timeouts, since whoever adds it again speaks to it sooner. */
+    /** The member waits five election timeouts, in case a leader adds it again. */
     @Test
     void who_is_removed_is_told_when_nobody_has_spoken_to_it_for_a_while() {
         Scene scene = Scene.led(4).change(1, 1, members("1 2 3")).settle();
@@ -683,7 +652,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(1).removedBy).hasSize(1);
     }
 
-    /** It has the entry that removes it, and hears of nobody: for all it knows it is being added again. */
     @Test
     void who_is_added_again_soon_is_not_told_that_it_was_removed() {
         Scene scene = Scene.led(4);
@@ -705,7 +673,6 @@ class MembershipScenariosTest {
         assertThat(scene.actor(4).removedBy).containsExactly(1L);
     }
 
-    /** Only the leader of its own term tells a member that it was removed, and it is told once. */
     @Test
     void only_the_leader_of_its_term_tells_a_member_that_it_was_removed() {
         Scene scene = Scene.led(4).isolate(4).timeout(4);
@@ -720,11 +687,10 @@ class MembershipScenariosTest {
         assertThat(scene.core(4).isRemoved()).isTrue();
         assertThat(scene.actor(4).removedBy).containsExactly(1L);
         assertThat(scene.core(4).nextDeadlineNanos())
-                .as("it rarely asks again")
+                .as("a removed member rarely campaigns")
                 .isGreaterThanOrEqualTo(scene.now() + 64 * Scene.E);
     }
 
-    /** One that never had a vote is a newcomer that was given up: it has lost nothing. */
     @Test
     void who_never_had_a_vote_is_not_told_that_it_was_removed() {
         Scene scene = Scene.led(3).newcomer(4);
@@ -732,7 +698,7 @@ class MembershipScenariosTest {
         assertThat(scene.actor(4).removedBy).isEmpty();
     }
 
-    /** The entry that was to add it is lost with the leader that wrote it: it may yet be added by the next one. */
+    /** The entry that adds the member is lost in a leader change. The next leader may still add it. */
     @Test
     void a_newcomer_that_never_was_a_member_is_not_taken_for_a_removed_one() {
         Scene scene = Scene.led(3).newcomer(4);
@@ -751,7 +717,7 @@ class MembershipScenariosTest {
         assertThat(scene.actor(4).refusedProposals.values()).containsExactly(Refusal.REMOVED);
     }
 
-    /** Dissertation §4.2.2, figure 4.6: only the one that is removed has the entry that everybody waits for. */
+    /** Only the removed member has the newest configuration entry (dissertation §4.2.2, figure 4.6). */
     @Test
     void memberRemovedByWhatIsNotCommittedStandsAndWins() {
         Scene scene = Scene.led(2).isolate(2);
@@ -765,7 +731,6 @@ class MembershipScenariosTest {
         assertThat(scene.log(2)).endsWith("|");
     }
 
-    /** As etcd's library has them: left only when somebody says so. */
     @Test
     void a_joint_configuration_that_is_not_to_be_left_by_itself_stays_and_admits_no_other_change() {
         Scene scene = Scene.of(3);

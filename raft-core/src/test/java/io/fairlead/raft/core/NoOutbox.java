@@ -9,7 +9,7 @@ import io.fairlead.raft.message.SnapshotMeta;
 import java.util.List;
 import java.util.SortedSet;
 
-/** Effects that come to nothing. */
+/** An outbox that ignores all outputs of the core. */
 public class NoOutbox implements Outbox {
     @Override
     public void send(RaftMessage message) {}

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.raft.message.AppendEntries;
 import org.junit.jupiter.api.Test;
 
-/** The figures of the Raft paper, played. */
+/** Runs the scenarios of figures 7 and 8 of the Raft paper. */
 class PaperFiguresTest {
-    /** Figure 7: the leader of term 8 makes six different logs like its own. */
+    /** Figure 7 of the Raft paper: the leader of term 8 makes six different follower logs match its own. */
     @Test
     void figure7LeaderMakesAllLogsLikeItsOwn() {
         Scene scene = Scene.of("""
@@ -30,7 +30,7 @@ class PaperFiguresTest {
     /** Figure 8: an entry of an old term is not committed by counting copies. */
     @Test
     void figure8OldTermsAreNotCommittedByCounting() {
-        // (c): S1 leads again, in term 4, and finds its entry of term 2 on three of five.
+        // Figure 8 (c): S1 is elected in term 4, and its entry of term 2 is on three of five members.
         Scene scene = Scene.of("""
                 1 term=3: 1 | 2
                 2 term=2: 1 | 2
@@ -43,12 +43,12 @@ class PaperFiguresTest {
         scene.acknowledge(2, 1, 2).acknowledge(3, 1, 2);
         assertThat(scene.log(1)).as("three of five have it").isEqualTo("1 | 2 4");
 
-        // (e): an entry of its own term on a majority commits both.
+        // Figure 8 (e): once a majority has the entry of term 4, both entries are committed.
         scene.acknowledge(2, 1, 3).acknowledge(3, 1, 3);
         assertThat(scene.log(1)).isEqualTo("1 2 4 |");
     }
 
-    /** Figure 8 (d): until then S5 may be elected, and overwrites the entry of term 2 everywhere. */
+    /** Figure 8 (d): while the entry of term 2 is uncommitted, S5 can be elected and overwrite it everywhere. */
     @Test
     void figure8WhatWasNotCommittedMayBeOverwritten() {
         Scene scene = Scene.of("""

@@ -12,13 +12,12 @@ import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.TimeoutNow;
 import org.junit.jupiter.api.Test;
 
-/** Who is wanted as leader. */
+/** Tests election priorities. */
 class PriorityScenariosTest {
     private static Scene preferring3() {
         return Scene.of("1 priority=1:\n2 priority=1:\n3 priority=5:");
     }
 
-    /** Half an election timeout less, for as long as it has not had its turn. */
     @Test
     void whoIsWantedMoreWaitsLess() {
         Scene scene = preferring3().isolate(1).isolate(3);
@@ -37,7 +36,6 @@ class PriorityScenariosTest {
         return scene.core(id).nextDeadlineNanos() - scene.now();
     }
 
-    /** Not even if nobody else is there. */
     @Test
     void priorityZeroNeverAsksForVotes() {
         Scene scene = Scene.of("1 priority=0:\n2:\n3:").pass(10 * Scene.E).tick(1);
@@ -56,7 +54,9 @@ class PriorityScenariosTest {
                 .isEqualTo(Refusal.NONE);
 
         scene.isolate(3).timeout(3).settle();
-        assertThat(voteAnswer(scene, question)).as("it had its turn").isEqualTo(Refusal.NONE);
+        assertThat(voteAnswer(scene, question))
+                .as("after the voter's own timeout")
+                .isEqualTo(Refusal.NONE);
     }
 
     @Test
@@ -66,7 +66,7 @@ class PriorityScenariosTest {
         assertThat(scene.leader()).isEqualTo(3);
     }
 
-    /** Whoever is elected leads for two election timeouts at least: the one that is wanted more may just be starting. */
+    /** The preferred member may still be starting. */
     @Test
     void leadershipIsNotHandedOverAtOnce() {
         Scene scene = preferring3().isolate(3).elect(1);
@@ -87,7 +87,6 @@ class PriorityScenariosTest {
         assertThat(scene.core(3).term()).as("one election, one transfer").isEqualTo(2);
     }
 
-    /** Priority 0 never leads. */
     @Test
     void priorityZeroNeverLeads() {
         for (long dead = 2; dead <= 3; dead++) {
@@ -107,7 +106,7 @@ class PriorityScenariosTest {
                 .as("a candidate of another configuration")
                 .isEqualTo(Refusal.NONE);
         assertThat(voteAnswer(scene, new RequestPreVote(1, 3, 2, new EntryId(1, 1))))
-                .as("asked of one who does not stand itself")
+                .as("the receiver cannot campaign")
                 .isEqualTo(Refusal.NONE);
     }
 
@@ -132,7 +131,7 @@ class PriorityScenariosTest {
         assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
-    /** Each attempt keeps proposals waiting for an election timeout. */
+    /** Each transfer attempt blocks proposals for up to an election timeout. */
     @Test
     void who_is_wanted_more_and_does_not_take_over_is_asked_again_after_twenty_timeouts() {
         Scene scene = preferring3().isolate(3).elect(1).heal().drop(TimeoutNow.class::isInstance);

@@ -7,11 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a leader concludes from the answers of one peer. */
+/** Tests how a peer's responses update its replication progress on the leader. */
 class ProgressTest {
     private final Progress progress = new Progress(2, 10, 100, 16, 1 << 20);
 
-    /** Neither for a lease, nor for a read, nor for a commitment. */
     @ParameterizedTest
     @EnumSource(Standing.class)
     void who_may_have_forgotten_a_vote_is_heard_and_does_not_count(Standing standing) {
@@ -31,7 +30,7 @@ class ProgressTest {
         assertThat(progress.isUnproven()).isEqualTo(standing == Standing.UNPROVEN);
     }
 
-    /** Neither a lease nor a leader that looks for its quorum may rest on it: on a clock below zero, 0 is in the future. */
+    /** A monotonic clock can be negative, so the placeholder 0 could be mistaken for a time in the future. */
     @Test
     void an_answer_to_no_question_does_not_tell_when_it_was_there() {
         Progress early = new Progress(2, 10, -900, 16, 1 << 20);
@@ -75,15 +74,16 @@ class ProgressTest {
         assertThat(progress.matchIndex()).isZero();
         assertThat(progress.nextIndex()).isEqualTo(13);
         assertThat(progress.inflights.count()).isZero();
-        assertThat(progress.matched(15, 800)).as("it has it again").isTrue();
+        assertThat(progress.matched(15, 800))
+                .as("the peer has recovered the entries")
+                .isTrue();
     }
 
-    /** Not from the first entry on, nor one by one (§5.3): where the last refusal says that the logs may agree. */
     @Test
     void the_last_common_entry_is_looked_for_where_the_refusal_points_to() {
         assertThat(progress.refused(9, 6)).isTrue();
         assertThat(progress.nextIndex()).isEqualTo(7);
-        assertThat(progress.refused(9, 3)).as("an answer to an older question").isFalse();
+        assertThat(progress.refused(9, 3)).as("a stale rejection").isFalse();
         assertThat(progress.nextIndex()).isEqualTo(7);
     }
 
@@ -109,7 +109,7 @@ class ProgressTest {
         progress.becomeSnapshot(60, 700);
         progress.matched(80, 800);
         progress.becomeProbe();
-        assertThat(progress.nextIndex()).as("it has more by now").isEqualTo(81);
+        assertThat(progress.nextIndex()).as("the peer is ahead of the snapshot").isEqualTo(81);
 
         progress.becomeSnapshot(90, 900);
         progress.snapshotFailed();

@@ -17,11 +17,11 @@ import io.fairlead.raft.message.Standing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Groups in which nothing happens go quiet, and are there again as soon as anything does (ADR 0012). */
+/** Tests that idle groups quiesce (stop sending heartbeats), and resume on any activity (ADR 0012). */
 class QuietScenariosTest {
     private static final long LIFE = 1000;
 
-    /** Three members whose nodes know of each other; the first leads, and all are quiet. */
+    /** Returns a quiesced cluster of three members, led by member 1. */
     private static Scene quiet() {
         return quietAfter(Scene.led(3).propose(1).settle());
     }
@@ -30,7 +30,7 @@ class QuietScenariosTest {
         nodesKnowEachOther(scene);
         scene.elapse(4 * Scene.E);
         for (long id = 1; id <= 3; id++) {
-            assertThat(scene.core(id).isQuiet()).as("member %d is quiet", id).isTrue();
+            assertThat(scene.core(id).isQuiet()).as("member %d is quiesced", id).isTrue();
         }
         return scene.forget();
     }
@@ -43,7 +43,9 @@ class QuietScenariosTest {
         }
     }
 
-    /** What the node of {@code at} knows of that of {@code of}. */
+    /**
+     * Tells {@code observer} the process run ID of the node of {@code member}; 0 means that the node is unreachable.
+     */
     static void node(Scene scene, long at, long of, long life) {
         scene.actor(at).input(core -> core.onNode(of, life, scene.now(), scene.now()));
     }
@@ -73,7 +75,9 @@ class QuietScenariosTest {
         assertThat(scene.log(3)).isEqualTo("1 1 1 |");
         assertThat(scene.core(1).isQuiet()).isFalse();
         assertThat(scene.core(2).isQuiet()).isFalse();
-        assertThat(quietAfter(scene).leader()).as("and sleep again").isEqualTo(1);
+        assertThat(quietAfter(scene).leader())
+                .as("leader after quiescing again")
+                .isEqualTo(1);
     }
 
     @Test
@@ -84,14 +88,13 @@ class QuietScenariosTest {
     @Test
     void readsAreConfirmedByARound() {
         Scene scene = quiet().read(1, 7).read(3, 8);
-        assertThat(scene.actor(1).reads).as("not without asking").isEmpty();
+        assertThat(scene.actor(1).reads).as("reads before confirmation").isEmpty();
         scene.settle();
 
         assertThat(scene.actor(1).reads).containsEntry(7L, 2L);
         assertThat(scene.actor(3).reads).containsEntry(8L, 2L);
     }
 
-    /** Nothing that is asked of a member has to wait for a message of another one to wake it. */
     @Test
     void whatIsAskedOfAMemberWakesIt() {
         for (int id = 1; id <= 2; id++) {
@@ -111,7 +114,6 @@ class QuietScenariosTest {
         return quiet().isolate(member);
     }
 
-    /** What a follower has forwarded is in the log, and the others have gone meanwhile: the leader notices. */
     @Test
     void aLeaderThatHasSomethingToReplicateSpeaks() {
         Scene scene = quiet().drop(m -> m.from() == 1 && m instanceof AppendEntries);
@@ -120,7 +122,6 @@ class QuietScenariosTest {
         assertThat(scene.core(1).isQuiet()).isFalse();
     }
 
-    /** It got an old message, and may listen again. */
     @Test
     void anAnswerToAnAppendWakesTheLeader() {
         Scene scene = quiet().acknowledge(2, 1, 2);
@@ -163,7 +164,6 @@ class QuietScenariosTest {
         assertThat(scene.sent(HeartbeatReply.class)).noneMatch(HeartbeatReply::quiet);
     }
 
-    /** Nobody speaks to who is quiet, so it must not wait for anything: a commitment, a snapshot, or its repair. */
     @Test
     void aFollowerThatWaitsForSomethingDoesNotGoQuiet() {
         assertThat(goesQuiet(Scene.led(3))).isTrue();
@@ -184,7 +184,7 @@ class QuietScenariosTest {
         assertThat(goesQuiet(repairing.elapse(Scene.HEARTBEAT))).isTrue();
     }
 
-    /** The leader says that it will be quiet, and takes for granted that member 2 has all that is committed there. */
+    /** Sends member 2 a heartbeat that asks it to quiesce, and returns whether it did. */
     private static boolean goesQuiet(Scene scene) {
         nodesKnowEachOther(scene);
         RaftServer follower = scene.core(2);
@@ -197,7 +197,7 @@ class QuietScenariosTest {
         Scene scene = quiet();
         node(scene, 2, 3, 0);
         node(scene, 2, 1, LIFE + 1);
-        assertThat(scene.core(2).isQuiet()).as("nothing new of its leader").isTrue();
+        assertThat(scene.core(2).isQuiet()).as("the leader's node is unchanged").isTrue();
 
         node(scene, 2, 1, 0);
         assertThat(scene.core(2).isQuiet()).isFalse();
@@ -205,10 +205,9 @@ class QuietScenariosTest {
 
         scene.forget();
         node(scene, 2, 1, LIFE);
-        assertThat(scene.sent).as("it listens already").isEmpty();
+        assertThat(scene.sent).as("the follower is already active").isEmpty();
     }
 
-    /** What a former life of the leader's node said, and arrives late, keeps nobody quiet. */
     @Test
     void wordOfAFormerLifeCountsForNothing() {
         Scene scene = Scene.led(3);
@@ -219,7 +218,6 @@ class QuietScenariosTest {
         assertThat(scene.core(2).isQuiet()).isTrue();
     }
 
-    /** What a leader said before it went quiet, and is repeated late, does not make its followers wait for more. */
     @Test
     void oldWordsOfTheLeaderWakeNoFollower() {
         Scene scene = Scene.led(3).forget().propose(1).settle();
@@ -233,7 +231,6 @@ class QuietScenariosTest {
         assertThat(scene.core(1).term()).isEqualTo(1);
     }
 
-    /** Nor does it make a follower quiet whom its leader wants to listen again. */
     @Test
     void aHeartbeatThatWasOvertakenQuietsNobody() {
         Scene scene = quiet().propose(1).settle();
@@ -257,7 +254,7 @@ class QuietScenariosTest {
         assertThat(scene.leader()).isIn(2L, 3L);
     }
 
-    /** The leader may have spoken after its node: its lease rests on the answer, so the follower waits from there. */
+    /** The last group heartbeat may be newer than the last node heartbeat, and the leader's lease depends on it. */
     @Test
     void aFollowerKeepsWhatItPromisedWhenItAskedWhetherItIsStillLed() {
         Scene scene = quiet();
@@ -282,7 +279,6 @@ class QuietScenariosTest {
         assertThat(scene.elapse(3 * Scene.E).leader()).isNotZero();
     }
 
-    /** A follower that restarts is heard of by its leader's node, and hears of its leader before it stands. */
     @Test
     void whenAFollowersNodeHasRestartedItsLeaderSpeaks() {
         Scene scene = quiet().restart(3);
@@ -304,7 +300,6 @@ class QuietScenariosTest {
         assertThat(scene.core(2).isQuiet()).isTrue();
     }
 
-    /** Whoever doubts the leader is refused, and then everybody listens: the leader has to prove that it is there. */
     @Test
     void aVoteThatIsAskedForWakesAll() {
         Scene scene = quiet();
@@ -316,7 +311,6 @@ class QuietScenariosTest {
                 .isEqualTo(Refusal.NONE);
     }
 
-    /** Its answer is on its way, the leader still speaks, and it listens again: it has to be told once more. */
     @Test
     void whoIsWokenBeforeTheLeaderFallsSilentIsHeard() {
         Scene scene = Scene.led(3).propose(1).settle();
@@ -333,13 +327,15 @@ class QuietScenariosTest {
         assertThat(scene.core(2).isQuiet()).isTrue();
     }
 
-    /** The leader's node is there, but the leader is not: who was not told finds out by itself. */
+    /** The leader of a group can fail while its node keeps sending node heartbeats. */
     @Test
     void aFollowerAsksNowAndThenWhetherItIsStillLed() {
         Scene scene = quiet();
         scene.forget().elapse(130 * Scene.E);
         assertThat(scene.sent(HeartbeatReply.class, 1)).anyMatch(reply -> reply.quiet() && reply.sentAtNanos() == 0);
-        assertThat(scene.core(1).term()).as("the leader says so").isEqualTo(1);
+        assertThat(scene.core(1).term())
+                .as("the leader responds, so no election starts")
+                .isEqualTo(1);
         assertThat(scene.core(2).isQuiet()).isTrue();
 
         scene.isolate(1).elapse(131 * Scene.E);
@@ -355,7 +351,6 @@ class QuietScenariosTest {
         assertThat(scene.elapse(3 * Scene.E).role(1)).isNotEqualTo("LEADER");
     }
 
-    /** It was away when it was removed, and asks for votes: once it is told, the others have their peace. */
     @Test
     void aRemovedMemberDoesNotKeepTheGroupAwake() {
         Scene scene = Scene.led(4).isolate(4);
@@ -364,7 +359,9 @@ class QuietScenariosTest {
         node(scene, 1, 4, LIFE + 4);
         scene.elapse(20 * Scene.E).forget().elapse(60 * Scene.E);
 
-        assertThat(scene.sent(RequestPreVote.class)).as("one question at most").hasSizeLessThanOrEqualTo(3);
+        assertThat(scene.sent(RequestPreVote.class))
+                .as("at most one pre-vote round")
+                .hasSizeLessThanOrEqualTo(3);
         assertThat(scene.core(1).isQuiet()).isTrue();
     }
 
@@ -378,13 +375,14 @@ class QuietScenariosTest {
         assertThat(scene.core(4).nextDeadlineNanos()).isLessThan(scene.now() + 3 * Scene.E);
     }
 
-    /** After a long pause a quiet leader confirms itself first, like any other. */
     @Test
     void aLeaderThatStoodStillConfirmsItselfFirst() {
         Scene scene = quiet().pass(10 * Scene.E);
         scene.actor(1).input(core -> core.onPause(10 * Scene.E, scene.now()));
         assertThat(scene.core(1).isQuiet()).isFalse();
-        assertThat(scene.core(1).nextDeadlineNanos()).as("it asks at once").isEqualTo(scene.now());
+        assertThat(scene.core(1).nextDeadlineNanos())
+                .as("a heartbeat is due immediately")
+                .isEqualTo(scene.now());
         scene.propose(1);
         assertThat(scene.actor(1).refusedProposals).containsValue(Refusal.NO_QUORUM);
         scene.elapse(2 * Scene.HEARTBEAT).propose(1).settle();
@@ -392,7 +390,6 @@ class QuietScenariosTest {
         assertThat(scene.log(1)).isEqualTo("1 1 1 |");
     }
 
-    /** What it took for granted while all were quiet confirms nothing after a pause, however late it gets its turn. */
     @Test
     void quietFollowersDoNotConfirmALeaderThatStoodStill() {
         Scene scene = quiet().pass(10 * Scene.E);
@@ -401,7 +398,6 @@ class QuietScenariosTest {
         assertThat(scene.actor(1).refusedProposals).containsValue(Refusal.NO_QUORUM);
     }
 
-    /** What a quiet follower promised its leader ends an election timeout after the leader last spoke, not never. */
     @Test
     void aQuietFollowersPromiseEndsWithItsLeader() {
         Scene scene = quietAfter(Scene.of("1 lease:\n2:\n3:")
@@ -418,7 +414,6 @@ class QuietScenariosTest {
                 .isEqualTo(Refusal.NONE);
     }
 
-    /** An answer from before the leader spoke again does not count for the next quiet. */
     @Test
     void anOldAnswerQuietsNobody() {
         Scene scene = Scene.led(3);
@@ -441,7 +436,7 @@ class QuietScenariosTest {
         return scene.sent(RequestPreVoteReply.class).get(0).refusal();
     }
 
-    /** Else heartbeats and answers would chase each other for ever. */
+    /** Sending a heartbeat for every response would cause an endless exchange of messages. */
     @Test
     void an_answer_that_comes_twice_does_not_make_a_quiet_leader_speak() {
         Scene scene = quiet();

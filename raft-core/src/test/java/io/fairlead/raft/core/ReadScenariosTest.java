@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Linearizable reads, in rounds and by lease (dissertation §6.4). */
+/** Tests linearizable reads with ReadIndex and with leader leases (dissertation §6.4). */
 class ReadScenariosTest {
     private static final String LEASES = "1 lease:\n2:\n3:";
 
@@ -28,25 +28,24 @@ class ReadScenariosTest {
         return Scene.of(LEASES).elect(1).elapse(Scene.HEARTBEAT);
     }
 
-    /** The leader's answer to its own read, without any message getting through. */
+    /** Starts a read on the leader, and returns whether it completed without any message being delivered. */
     private static boolean readsAlone(Scene scene, long leader) {
         long id = 1000 + scene.sent.size() + scene.now();
         scene.read(leader, id);
         return scene.actor(leader).reads.containsKey(id);
     }
 
-    // ------------------------------------------------------------------------------------------- rounds
+    // Reads that use ReadIndex.
 
-    /** A read is answered when a quorum has confirmed the leader after it came in. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
     void readNeedsAQuorumThatWasAskedAfterIt(int voters) {
         Scene scene = Scene.of(voters).elect(1).propose(1).settle();
         scene.hold(HeartbeatReply.class::isInstance).read(1, 7).settle();
-        int needed = voters / 2; // Besides the leader.
+        int needed = voters / 2; // The number of followers that form a majority with the leader.
 
         for (int i = 0; i < needed; i++) {
-            assertThat(scene.actor(1).reads).as("after %s answers", i).isEmpty();
+            assertThat(scene.actor(1).reads).as("after %s responses", i).isEmpty();
             scene.deliver(scene.held.get(i));
         }
         assertThat(scene.actor(1).reads).containsEntry(7L, scene.core(1).commitIndex());
@@ -63,7 +62,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(1).reads).isEmpty();
     }
 
-    /** Learners confirm nothing. */
     @Test
     void learnersConfirmNoRead() {
         Scene scene = Scene.of("1:\n2:\n3:\n4 learner:\n5 learner:").elect(1);
@@ -74,7 +72,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(1).reads).containsKey(7L);
     }
 
-    /** Not before an entry of the leader's own term is committed, and then at its index. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void newLeaderReadsWhenItsTermHasCommitted(int voters) {
@@ -96,7 +93,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(1).reads).containsEntry(7L, 4L);
     }
 
-    /** Entries that are sent after the read ask as well as a heartbeat does. */
     @Test
     void answersToAppendsConfirmTheRound() {
         Scene scene =
@@ -106,7 +102,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(1).reads).containsEntry(7L, 1L);
     }
 
-    /** While one round is under way all further reads share the next. */
     @Test
     void readsShareRounds() {
         Scene scene =
@@ -155,7 +150,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(1).reads).containsOnlyKeys(1L, 2L, 3L);
     }
 
-    /** Whoever stops leading fails the reads it was asked for, its own and others'. */
     @Test
     void readsOfAFormerLeaderAreRefused() {
         Scene scene = Scene.led(3)
@@ -172,7 +166,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(2).reads).isEmpty();
     }
 
-    /** Equal numbers and late answers confirm no read of a deposed leader. */
     @Test
     void lateAnswersConfirmNoLaterReadOfADeposedLeader() {
         Scene scene = Scene.led(3).hold(m -> m instanceof HeartbeatReply && m.to() == 1);
@@ -183,10 +176,11 @@ class ReadScenariosTest {
         scene.held.forEach(scene::deliver);
         scene.settle();
 
-        assertThat(scene.actor(1).reads).as("7 began when 1 still led").containsOnlyKeys(7L);
+        assertThat(scene.actor(1).reads)
+                .as("only read 7 began before the leader change")
+                .containsOnlyKeys(7L);
     }
 
-    /** Followers and learners ask the leader, whoever that is by then. */
     @Test
     void followersAndLearnersAskTheLeader() {
         Scene scene = Scene.of("1:\n2 learner:").elect(1).propose(1).settle();
@@ -202,7 +196,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(2).refusedReads).containsEntry(7L, Refusal.NOT_LEADER);
     }
 
-    /** Nor does anybody wait for an answer of a leader that is none any more. */
     @Test
     void questionsToAFormerLeaderAreRefusedAtOnce() {
         Scene scene = Scene.led(3).drop(ReadIndexRequest.class::isInstance).read(2, 7);
@@ -212,10 +205,11 @@ class ReadScenariosTest {
 
         scene.actor(2).refusedReads.clear();
         scene.elapse(2 * Scene.E);
-        assertThat(scene.actor(2).refusedReads).as("and only once").isEmpty();
+        assertThat(scene.actor(2).refusedReads)
+                .as("the read is rejected only once")
+                .isEmpty();
     }
 
-    /** A question that is lost is given up, so that the reader may ask again. */
     @Test
     void lostQuestionIsGivenUp() {
         Scene scene =
@@ -226,7 +220,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(2).refusedReads).containsEntry(7L, Refusal.NO_QUORUM);
     }
 
-    /** The reader has been told that it failed, and may have asked again. */
     @Test
     void answerToAQuestionThatWasGivenUpIsIgnored() {
         Scene scene = Scene.led(3).hold(ReadIndexReply.class::isInstance).read(2, 7);
@@ -235,14 +228,13 @@ class ReadScenariosTest {
         assertThat(scene.actor(2).reads).isEmpty();
     }
 
-    /** Whoever is asked and does not lead says so; it may have led when the question was sent. */
     @Test
     void whoDoesNotLeadConfirmsNoRead() {
         Scene scene = Scene.led(3).forget().deliver(new ReadIndexRequest(3, 2, 7));
         assertThat(scene.sent).containsExactly(new ReadIndexReply(2, 3, 7, Refusal.NOT_LEADER, 0));
     }
 
-    // ------------------------------------------------------------------------------------------ leases
+    // Reads that use the leader lease.
 
     @Test
     void leaderWithALeaseReadsAlone() {
@@ -250,7 +242,9 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isTrue();
     }
 
-    /** Check-quorum assumes that the followers were reachable during quiescence, but they have promised nothing. */
+    /**
+     * Check-quorum assumes that the followers were reachable during quiescence, but they have not renewed the lease.
+     */
     @Test
     void leader_that_leaves_quiescence_has_no_lease_until_a_quorum_responds() {
         Scene scene = leased();
@@ -265,13 +259,11 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene.heal().settle(), 1)).isTrue();
     }
 
-    /** Off unless the replicated configuration says so. */
     @Test
     void withoutLeasesTheLeaderAsks() {
         assertThat(readsAlone(Scene.led(3).isolate(1), 1)).isFalse();
     }
 
-    /** Counted from when the question was sent, with room for clocks that differ. */
     @Test
     void leaseEndsBeforeTheVotersPromises() {
         Scene scene = leased().isolate(1);
@@ -285,11 +277,11 @@ class ReadScenariosTest {
         RequestVote request = new RequestVote(3, 2, 5, new EntryId(1, 1), false);
         scene.forget().deliver(request).settle();
         assertThat(scene.sent(RequestVoteReply.class).get(0).granted())
-                .as("the promise still holds")
+                .as("the voter still rejects candidates")
                 .isFalse();
     }
 
-    /** What counts is when the question left, not when its answer came. */
+    /** The lease counts from when the request was sent, not from when the response arrived. */
     @Test
     void slowAnswersMakeNoLease() {
         Scene scene = leased().hold(m -> m instanceof HeartbeatReply || m instanceof AppendEntriesReply);
@@ -299,7 +291,6 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isFalse();
     }
 
-    /** Learners and a minority make no lease. */
     @Test
     void learnersMakeNoLease() {
         Scene scene =
@@ -309,7 +300,6 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isFalse();
     }
 
-    /** An election alone makes no lease; nor does a leader read that has committed nothing of its term. */
     @Test
     void electionAloneMakesNoLease() {
         Scene scene =
@@ -318,7 +308,6 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isFalse();
     }
 
-    /** Whoever has told another to campaign reads alone no more in this term, even if it goes on leading. */
     @Test
     void transferEndsTheLeaseForTheTerm() {
         Scene scene = leased().drop(TimeoutNow.class::isInstance).transfer(1, 2).settle();
@@ -333,7 +322,6 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isFalse();
     }
 
-    /** As it happened: the message is late, the target is elected, the old leader does not know. */
     @Test
     void lateTimeoutNowElectsAnotherAndTheOldLeaderDoesNotReadAlone() {
         Scene scene = leased().hold(TimeoutNow.class::isInstance).transfer(1, 2).elapse(2 * Scene.E);
@@ -345,7 +333,6 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isFalse();
     }
 
-    /** A voter that restarts keeps the promise of its former life, says why, and then votes. */
     @Test
     void restartedVoterKeepsItsPromise() {
         Scene scene = leased().isolate(1).restart(2);
@@ -369,7 +356,6 @@ class ReadScenariosTest {
         assertThat(without.sent(RequestVoteReply.class).get(0).granted()).isTrue();
     }
 
-    /** Whoever may have promised something keeps silent after a restart; whoever cannot have does not. */
     @ParameterizedTest
     @CsvSource({
         "1 lease: 1; 2: 1; 3: 1, true",
@@ -386,7 +372,6 @@ class ReadScenariosTest {
         assertThat(scene.core(1).timer.hasPromised(scene.now() + Scene.E)).isFalse();
     }
 
-    /** A promise to a leader that is gone binds with leases only. */
     @ParameterizedTest
     @CsvSource({"1:, NONE", "1 lease:, RESTART_SILENCE"})
     void promiseToALeaderThatIsGoneBindsWithLeasesOnly(String first, Refusal expected) {
@@ -397,7 +382,6 @@ class ReadScenariosTest {
         assertThat(Given.voteAnswer(scene, Given.vote(3, 2, 6, 1, 1))).isEqualTo(expected);
     }
 
-    /** The leader's own promise is as good as any; with one more there are two of three. */
     @Test
     void leaderCountsItselfForItsLease() {
         Scene scene = leased().isolate(3).elapse(2 * Scene.E).isolate(2);
@@ -406,7 +390,6 @@ class ReadScenariosTest {
         assertThat(scene.core(1).explain(scene.now())).noneMatch(line -> line.contains("is disabled"));
     }
 
-    /** A clock that goes back proves nothing any more. */
     @Test
     void clockThatGoesBackEndsTheLease() {
         Scene scene = leased().isolate(1);
@@ -415,14 +398,15 @@ class ReadScenariosTest {
         assertThat(readsAlone(scene, 1)).isFalse();
     }
 
-    /** Switched on, it counts with those who have the entry; switched off, it ends at once. */
     @Test
     void leasesAreSwitchedOnAndOffByConfiguration() {
         Scene scene = Scene.led(3);
         scene.drop(m -> m instanceof AppendEntriesReply)
                 .change(1, 1, leases(true))
                 .elapse(Scene.HEARTBEAT);
-        assertThat(readsAlone(scene, 1)).as("nobody has promised").isFalse();
+        assertThat(readsAlone(scene, 1))
+                .as("no follower has granted a lease yet")
+                .isFalse();
 
         scene.heal().elapse(2 * Scene.HEARTBEAT);
         assertThat(readsAlone(scene, 1)).isTrue();
@@ -443,7 +427,6 @@ class ReadScenariosTest {
                 on);
     }
 
-    /** Without a lease a read is asked for in a round, and answered. */
     @Test
     void withoutALeaseAReadIsAskedFor() {
         Scene scene = leased().pass(Scene.E).read(1, 7);
@@ -452,7 +435,6 @@ class ReadScenariosTest {
         assertThat(scene.actor(1).reads).containsKey(7L);
     }
 
-    /** While joint, both halves. */
     @Test
     void whileJointBothHalvesMustHavePromised() {
         Scene scene = leased().newcomer(4).newcomer(5);
@@ -471,6 +453,6 @@ class ReadScenariosTest {
 
         assertThat(scene.pass(Scene.E / 2).elapse(Scene.E / 2 + Scene.HEARTBEAT).role(1))
                 .isEqualTo("LEADER");
-        assertThat(readsAlone(scene, 1)).as("4 and 5 are silent").isFalse();
+        assertThat(readsAlone(scene, 1)).as("members 4 and 5 are unresponsive").isFalse();
     }
 }

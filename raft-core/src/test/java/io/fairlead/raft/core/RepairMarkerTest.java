@@ -14,9 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A member that has lost entries is whole when an entry of its own, from this life, is committed (ADR 0008). */
+/**
+ * Tests that repair mode ends when the marker entry, which the member proposed after its restart, commits (ADR 0008).
+ */
 class RepairMarkerTest {
-    /** Member 1 has lost entries; the test speaks for the other two. */
+    /** Member 1 has lost entries. The test supplies the messages of the other two members. */
     private final Scene scene =
             Scene.of("1 lost=1:1 term=2: 1\n2 term=2: 1\n3 term=2: 1").drop(message -> message.to() != 1);
 
@@ -30,7 +32,7 @@ class RepairMarkerTest {
                 .stamp(term, index);
     }
 
-    /** What it asks its leader to append. */
+    /** Returns the repair marker that member 1 most recently forwarded to the leader. */
     private Entry marker() {
         List<ForwardProposals> asked = scene.sent(ForwardProposals.class);
         return asked.get(asked.size() - 1).proposals().get(0);
@@ -57,7 +59,9 @@ class RepairMarkerTest {
         assertThat(scene.sent(ForwardProposals.class)).isEmpty();
     }
 
-    /** It may have been proposed before this member acknowledged what it has lost. */
+    /**
+     * Another member's entry may be older than the lost entries, so its commit does not prove that they are restored.
+     */
     @Test
     void an_entry_of_somebody_else_does_not() {
         append(2, 3, new EntryId(1, 1), 2, noOp(0, 3, 2));
@@ -66,7 +70,6 @@ class RepairMarkerTest {
         assertThat(scene.core(1).standing()).isEqualTo(Standing.REFILLING);
     }
 
-    /** Another leader never had it: what is committed in its place proves nothing. */
     @Test
     void an_entry_that_was_cut_off_does_not_and_is_asked_for_again() {
         append(2, 3, new EntryId(1, 1), 1);
@@ -81,7 +84,6 @@ class RepairMarkerTest {
         assertThat(scene.core(1).standing()).isEqualTo(Standing.WHOLE);
     }
 
-    /** The snapshot's last entry stands where the marker stood, and says nothing about what this member had. */
     @Test
     void an_entry_that_gave_way_to_a_snapshot_does_not() {
         append(2, 3, new EntryId(1, 1), 1);
@@ -93,7 +95,7 @@ class RepairMarkerTest {
         assertThat(scene.core(1).standing()).isEqualTo(Standing.REFILLING);
     }
 
-    /** It may have voted for somebody else in this term: nobody but the leader can have its vote now. */
+    /** The member may have lost a vote of this term, so it must not vote for any other candidate. */
     @Test
     void who_becomes_whole_has_no_vote_left_in_the_term_of_its_leader() {
         Scene doubting = Scene.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");

@@ -17,9 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a member may do that has lost something, until it is whole again (ADR 0008). */
+/** Tests the restrictions on a member that has lost data, until it is repaired (ADR 0008). */
 class RepairScenariosTest {
-    /** Not even for a log that has everything: it may have voted for another one in that term (§5.2). */
     @ParameterizedTest
     @ValueSource(strings = {"2 doubt term=2: 1 1", "2 doubt lost=1:2 term=2: 1 1"})
     void who_may_have_forgotten_a_vote_votes_for_nobody(String voter) {
@@ -30,7 +29,7 @@ class RepairScenariosTest {
         assertThat(scene.core(2).votedFor()).isZero();
     }
 
-    /** The voter's log ends with 1:2 and once went up to 1:4: it votes as if it still did. */
+    /** The voter's log ends at index 2, but ended at index 4 before the loss. Candidates are compared with index 4. */
     @ParameterizedTest
     @CsvSource({"1, 2, IN_REPAIR", "1, 3, IN_REPAIR", "1, 4, NONE", "2, 3, NONE"})
     void who_has_lost_entries_votes_for_a_log_that_has_them(long lastTerm, long lastIndex, Refusal expected) {
@@ -40,7 +39,6 @@ class RepairScenariosTest {
         assertThat(voteAnswer(scene, vote(1, 2, 3, lastTerm, lastIndex))).isEqualTo(expected);
     }
 
-    /** Its leader forgets what it had when it denies that, and not when it lacks what it never had. */
     @Test
     void a_leader_forgets_what_a_member_says_that_it_has_lost() {
         Scene scene = Scene.led(3).propose(1).propose(1).settle().isolate(2);
@@ -53,7 +51,6 @@ class RepairScenariosTest {
         assertThat(progress.matchIndex()).isZero();
     }
 
-    /** The leader may rely on what this member once had: its word is not enough for entries that were not compared. */
     @Test
     void who_has_lost_entries_believes_no_commit_index_that_comes_alone() {
         Scene scene = Scene.of("1 term=2: 1 2\n2 lost=2:3 term=2: 1 1\n3 term=2: 1 2");
@@ -65,7 +62,7 @@ class RepairScenariosTest {
         assertThat(scene.core(2).standing()).isEqualTo(Standing.WHOLE);
     }
 
-    /** The log that is left may be an earlier state of what it was: nothing of it is known to be committed. */
+    /** The surviving log may be an outdated version, so none of its entries is known to be committed. */
     @Test
     void who_has_lost_entries_applies_nothing_of_what_is_left_by_itself() {
         Scene scene = Scene.of("1 term=2: 1 1 |\n2 lost=2:3 term=2: 1 1 |\n3 term=2: 1 1 |")
@@ -75,7 +72,6 @@ class RepairScenariosTest {
         assertThat(scene.actor(2).applied).isEmpty();
     }
 
-    /** It becomes whole under another leader than it has voted for, and has still one vote a term. */
     @Test
     void who_becomes_whole_does_not_change_its_vote() {
         Scene scene = Scene.of("1: 1\n2 lost=1:1: 1\n3: 1\n4: 1\n5: 1").isolate(1);
@@ -87,7 +83,7 @@ class RepairScenariosTest {
         assertThat(scene.core(2).votedFor()).isEqualTo(1);
     }
 
-    /** What it acknowledged in doubt did not count; what it has counts as soon as it is whole. */
+    /** Acknowledgments do not count while a member may have lost a vote, so the leader needs a new one afterward. */
     @Test
     void who_becomes_whole_acknowledges_once_more() {
         Scene scene = Scene.of("1 term=2: 1\n2 doubt term=2: 1\n3 term=2: 1");

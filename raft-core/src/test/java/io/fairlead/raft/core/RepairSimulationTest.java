@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Groups of cores whose disks lose entries, votes, or everything; {@code -Dseed=N} repeats one. */
+/** Simulates groups whose disks lose entries, votes or all data. {@code -Dseed=N} repeats one run. */
 class RepairSimulationTest {
     private static final int SEEDS = Integer.getInteger("seeds", 150);
 
@@ -29,7 +29,7 @@ class RepairSimulationTest {
         boolean keepsState = choice.below(2) == 0;
         nodes.forEach(node -> node.keepsState = keepsState);
         cluster.awaitLeader().propose(-1);
-        cluster.run(2_000 * CoreCluster.MILLIS); // All have heard of the founding.
+        cluster.run(2_000 * CoreCluster.MILLIS); // Let all members finish bootstrapping.
         assertThat(nodes).allSatisfy(node -> assertThat(node.standing).isEqualTo(Standing.WHOLE));
 
         cluster.lossPercent = (int) choice.below(15);
@@ -86,7 +86,10 @@ class RepairSimulationTest {
         assertThat(losses).isPositive();
     }
 
-    /** Disks are lost from the first moment on. Whether the cluster gets on is another matter: it must not be wrong. */
+    /**
+     * Disks are wiped even during bootstrap. This test checks only safety, because the cluster may be unable to
+     * progress.
+     */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void a_cluster_is_founded_once(long seed) {
@@ -132,7 +135,7 @@ class RepairSimulationTest {
         }
     }
 
-    /** A group can bear the loss of a minority at a time. */
+    /** Makes a member lose data if only a minority is then in repair. Returns 1 if it did, otherwise 0. */
     private static int loseSomething(List<CoreCluster.Node> nodes, CoreCluster.Node node, SplitMix choice) {
         long hurt = nodes.stream()
                 .filter(each -> each != node && each.standing != Standing.WHOLE)

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log in memory, its terms and its pointers. */
+/** Tests the entries, terms and indexes of the in-memory log. */
 class ReplicatedLogTest {
     private static Entry entry(long term, long index, int bytes) {
         return Entry.proposal(EntryKind.COMMAND, 0, 0, ByteBuffer.allocate(bytes))
@@ -62,7 +62,7 @@ class ReplicatedLogTest {
         assertThat(log.commitIndex()).isEqualTo(2);
     }
 
-    /** Of a log of the terms 2 2 5 5 5. */
+    /** The log has entries of terms 2, 2, 5, 5 and 5. */
     @ParameterizedTest
     @CsvSource({"5, 9, 5", "5, 5, 5", "5, 2, 2", "5, 1, 0", "3, 4, 2", "2, 2, 2", "2, 1, 0", "9, 2, 2"})
     void largestIndexOfTermAtMost(long index, long term, long expected) {
@@ -70,7 +70,6 @@ class ReplicatedLogTest {
         assertThat(log.conflictHint(new EntryId(term, index)).index()).isEqualTo(expected);
     }
 
-    /** What is compacted or not there yet has no known term; the last compacted one has. */
     @Test
     void termsAroundTheEnds() {
         ReplicatedLog log = log(1, 1, 2, 2, 3);
@@ -95,7 +94,6 @@ class ReplicatedLogTest {
         log.applied(index);
     }
 
-    /** Entries follow each other, terms never fall, commitment never goes beyond the end. */
     @Test
     void whatALogRefuses() {
         ReplicatedLog log = log(1, 2);
@@ -103,20 +101,18 @@ class ReplicatedLogTest {
         assertThatThrownBy(() -> log.append(entry(1, 3, 0))).isInstanceOf(InvariantViolation.class);
         log.commitTo(1);
         assertThat(log.commitTo(0)).isFalse();
-        assertThat(log.commitTo(1)).as("no news").isFalse();
+        assertThat(log.commitTo(1)).as("the commit index is unchanged").isFalse();
         assertThat(log.commitIndex()).isEqualTo(1);
         assertThatThrownBy(() -> log.truncateFrom(1)).isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> log.commitTo(3)).isInstanceOf(InvariantViolation.class);
     }
 
-    /** At least one entry, then as many as fit. */
     @ParameterizedTest
     @CsvSource({"1, 1", "49, 1", "98, 2", "146, 2", "147, 3", "100000, 5"})
     void slicesHoldWhatFitsAndAtLeastOne(int maxBytes, int expected) {
         assertThat(log(1, 1, 1, 1, 1).tail().entries(1, maxBytes)).hasSize(expected);
     }
 
-    /** A write makes durable only what has not been cut off meanwhile. */
     @Test
     void durableIsWhatIsStillThere() {
         ReplicatedLog log = log(1, 1, 1);
@@ -132,7 +128,6 @@ class ReplicatedLogTest {
         assertThat(log.durableIndex()).isEqualTo(3);
     }
 
-    /** One report covers all batches before it. */
     @Test
     void oneReportCoversAllBatchesBefore() {
         ReplicatedLog log = log(1);
@@ -145,7 +140,6 @@ class ReplicatedLogTest {
         assertThat(log.durableIndex()).isEqualTo(2);
     }
 
-    /** Every entry once, in order, only when durable, in portions of about the budget. */
     @Test
     void handOutsAreInOrderAndWithinTheBudget() {
         ReplicatedLog log = log(1, 1, 1, 1, 1, 1);
@@ -169,7 +163,7 @@ class ReplicatedLogTest {
         assertThatThrownBy(() -> log.applied(7)).isInstanceOf(InvariantViolation.class);
     }
 
-    /** Entries have 49 bytes. A budget that is used up exactly leaves no room for another. */
+    /** Each entry has 49 bytes. */
     @ParameterizedTest
     @CsvSource({"3, 98, 2", "6, 98, 2", "6, 99, 3"})
     void theBudgetEndsAtItsLastByte(long committed, long budget, int expected) {
@@ -183,13 +177,14 @@ class ReplicatedLogTest {
         assertThat(outbox.portions).isOne();
     }
 
-    /** A follower that has compacted the place cannot name its term: that is no reason to go back to the beginning. */
+    /**
+     * A follower cannot report the term of a compacted entry. The leader must not go back to index 0 because of that.
+     */
     @Test
     void aHintWithoutATermIsFollowedAsItIs() {
         assertThat(log(1, 1, 2, 2).probeAfter(new EntryId(0, 3))).isEqualTo(3);
     }
 
-    /** After a burst the memory is given back. */
     @Test
     void memoryOfABurstIsGivenBack() {
         ReplicatedLog log = log();
@@ -211,7 +206,6 @@ class ReplicatedLogTest {
         assertThat(log.tail().entries(100_500, 1).get(0).index()).isEqualTo(100_500);
     }
 
-    /** Terms and pointers agree with a plain list. */
     @Test
     void termsAndPointersAgreeWithAPlainList() {
         SplitMix random = new SplitMix(11);
@@ -255,7 +249,7 @@ class ReplicatedLogTest {
         }
     }
 
-    /** Notes what is handed out. */
+    /** Records the indexes that are passed to the state machine. */
     private static final class CountingOutbox extends NoOutbox {
         final List<Long> handed = new ArrayList<>();
         int portions;
@@ -269,7 +263,6 @@ class ReplicatedLogTest {
         }
     }
 
-    /** What is handed out agrees with a plain list, however the log grows, shrinks and lets go of what is old. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void whatIsHandedOutAgreesWithAPlainList(long seed) {

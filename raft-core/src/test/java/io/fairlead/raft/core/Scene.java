@@ -17,20 +17,20 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A figure of the paper that moves: several cores, their logs given as rows of terms, and a network, disks and a clock
- * that do only what the test says. Nothing happens by itself: {@link #settle} delivers what is under way.
+ * A cluster of real cores whose network, disks and clock are controlled by the test. Nothing happens on its own:
+ * {@link #settle} delivers the pending messages. Logs are written as rows of terms, as in the Raft paper.
  *
  * <pre>
- *   Scene scene = Scene.of("""
+ *   ScriptedCluster cluster = ScriptedCluster.of("""
  *           1: 1 1 | 2
  *           2: 1 1 |
  *           3 term=3 vote=3: 1 1 |
  *           4 learner: 1
  *           """);
- *   scene.timeout(1).settle();
+ *   cluster.expireTimer(1).runUntilIdle();
  * </pre>
  *
- * What stands before the bar is committed. Figure 3's properties are checked after every step.
+ * <p>Entries before the bar are committed. The safety properties of figure 3 are checked after every step.
  */
 final class Scene {
     static final long MILLIS = 1_000_000;
@@ -49,15 +49,15 @@ final class Scene {
     private long now = 1_000 * MILLIS;
     private long lastSequence;
 
-    /** Everything that was sent since {@link #forget}, oldest first, delivered or not. */
+    /** All messages sent since the last {@link #forget}, oldest first, whether or not they were delivered. */
     final List<RaftMessage> sent = new ArrayList<>();
 
-    /** What {@link #hold} keeps back. */
+    /** The messages that {@link #hold} has delayed. */
     final List<RaftMessage> held = new ArrayList<>();
 
     private Scene() {}
 
-    /** Members 1 to {@code voters} with nothing in their logs. */
+    /** Creates a cluster of members 1 to {@code voters}, with empty logs. */
     static Scene of(int voters) {
         StringBuilder figure = new StringBuilder();
         for (int id = 1; id <= voters; id++) {
@@ -66,17 +66,17 @@ final class Scene {
         return of(figure.toString());
     }
 
-    /** The same, led by the first, whose first entry is committed everywhere. */
+    /** Creates a cluster in which member 1 is the leader, and its first entry is committed on all members. */
     static Scene led(int voters) {
         return of(voters).elect(1).elapse(HEARTBEAT);
     }
 
-    /** The members that the figure shows, one a line; see the class. */
+    /** Creates a cluster from a text diagram with one member per line, in the format of {@link Figure}. */
     static Scene of(String figure) {
         return of(figure, settings -> settings);
     }
 
-    /** The same with other limits. */
+    /** Creates a cluster from a text diagram, with modified settings. */
     static Scene of(String figure, UnaryOperator<ServerSettings> settings) {
         Scene scene = new Scene();
         scene.template = settings.apply(scene.template);
@@ -98,7 +98,7 @@ final class Scene {
         actors.put(row.id(), actor);
     }
 
-    /** Another member, which knows nothing and is in nobody's configuration yet. */
+    /** Starts an empty member that is not in any configuration yet. */
     Scene newcomer(long id) {
         Figure.parse(id + " outside:").forEach(this::add);
         actor(id).start();
@@ -138,27 +138,25 @@ final class Scene {
         return random.next();
     }
 
-    // ------------------------------------------------------------------------------------------- time
-
-    /** The election timeout of one member passes; the others have not looked at the clock yet. */
+    /** Advances the clock to one member's next deadline, and ticks only that member. */
     Scene timeout(long id) {
         now = Math.max(now, core(id).nextDeadlineNanos());
         return tick(id);
     }
 
-    /** One member looks at the clock. */
+    /** Lets one member handle its expired timers. */
     Scene tick(long id) {
         actor(id).input(core -> core.onTick(now));
         return this;
     }
 
-    /** The clock moves, and nobody looks at it. */
+    /** Advances the clock without ticking any member. */
     Scene pass(long nanos) {
         now += nanos;
         return this;
     }
 
-    /** Time passes for everyone, a millisecond at a time, and everything under way arrives meanwhile. */
+    /** Runs the cluster for {@code nanos}, firing timers and delivering messages every millisecond. */
     Scene elapse(long nanos) {
         for (long end = now + nanos; now < end; ) {
             now = Math.min(end, now + MILLIS);
@@ -171,8 +169,6 @@ final class Scene {
         }
         return this;
     }
-
-    // ---------------------------------------------------------------------------------------- network
 
     void send(RaftMessage message) {
         sent.add(message);
@@ -190,14 +186,14 @@ final class Scene {
         later.add(action);
     }
 
-    /** Loses from now on what the rule names. */
+    /** Drops all pending and future messages that match the rule. */
     Scene drop(Predicate<RaftMessage> rule) {
         dropped.add(rule);
         wire.removeIf(rule);
         return this;
     }
 
-    /** Keeps back from now on what the rule names. */
+    /** Delays all future messages that match the rule, until {@link #heal} is called. */
     Scene hold(Predicate<RaftMessage> rule) {
         holding.add(rule);
         return this;
@@ -213,7 +209,7 @@ final class Scene {
         return drop(m -> m.from() == id || m.to() == id);
     }
 
-    /** Nothing is lost or kept back any more; what was kept back is delivered in its order. */
+    /** Stops dropping and delaying messages, and queues the delayed ones for delivery in order. */
     Scene heal() {
         dropped.clear();
         holding.clear();
@@ -222,7 +218,7 @@ final class Scene {
         return this;
     }
 
-    /** Delivers one message now, whatever the rules, as often as it is called. */
+    /** Delivers one message immediately, ignoring the rules that drop or delay messages. */
     Scene deliver(RaftMessage message) {
         Actor receiver = actors.get(message.to());
         if (receiver != null && receiver.up) {
@@ -231,17 +227,17 @@ final class Scene {
         return this;
     }
 
-    /** A follower tells the leader of the leader's term that it has everything up to {@code index}. */
+    /** Delivers a follower's acknowledgment of the entries up to {@code index}, in the leader's current term. */
     Scene acknowledge(long follower, long leader, long index) {
         return deliver(
                 new AppendEntriesReply(follower, leader, core(leader).term(), true, index, EntryId.ZERO, 0, now, 0));
     }
 
-    /** Delivers and completes until nothing is under way but what is held. */
+    /** Delivers messages and completes pending I/O until only delayed or paused work is left. */
     Scene settle() {
         for (int steps = 0; ; steps++) {
             if (steps > 100_000) {
-                throw new AssertionError("the members do not come to rest");
+                throw new AssertionError("the cluster did not become idle within 100,000 steps");
             }
             RaftMessage next = wire.poll();
             if (next != null) {
@@ -269,12 +265,12 @@ final class Scene {
         return false;
     }
 
-    /** What was sent since {@link #forget}, of one kind. */
+    /** Returns the messages of one type that were sent since the last {@link #forget}. */
     <M extends RaftMessage> List<M> sent(Class<M> kind) {
         return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** The same to one receiver. */
+    /** Returns the recorded messages of one type that were sent to member {@code to}. */
     <M extends RaftMessage> List<M> sent(Class<M> kind, long to) {
         return sent(kind).stream().filter(message -> message.to() == to).toList();
     }
@@ -284,9 +280,7 @@ final class Scene {
         return this;
     }
 
-    // ------------------------------------------------------------------------------------------- verbs
-
-    /** Makes a member leader the ordinary way. */
+    /** Makes a member the leader through a normal election. */
     Scene elect(long id) {
         timeout(id).settle();
         if (!core(id).role().equals("LEADER")) {
@@ -300,7 +294,7 @@ final class Scene {
         return propose(id, 8);
     }
 
-    /** Proposes a command of so many bytes at a member; answers are filed under {@link #lastSequence}. */
+    /** Proposes a command of the given size on a member. A rejection is recorded under {@link #lastSequence}. */
     Scene propose(long id, int bytes) {
         Entry entry = Entry.proposal(EntryKind.COMMAND, id, ++lastSequence, ByteBuffer.allocate(bytes));
         actor(id).input(core -> core.propose(entry, now));
@@ -325,7 +319,7 @@ final class Scene {
         return this;
     }
 
-    /** Asks a member for a membership; its end is filed under {@code changeId}. */
+    /** Requests a membership change on a member. The result is recorded under {@code changeId}. */
     Scene change(long id, long changeId, Configuration target) {
         actor(id).input(core -> core.changeMembership(changeId, target, -1, now));
         return this;
@@ -342,9 +336,7 @@ final class Scene {
         return this;
     }
 
-    // ------------------------------------------------------------------------------------------- views
-
-    /** A log as the figures show it: terms, and a bar behind what this member knows to be committed. */
+    /** Formats a member's log as a row of terms, with a bar after the last entry that it knows to be committed. */
     String log(long id) {
         RaftServer core = core(id);
         StringBuilder row = new StringBuilder();
@@ -396,7 +388,7 @@ final class Scene {
         return figure.toString();
     }
 
-    /** Election Safety, Leader Completeness and State Machine Safety (figure 3). */
+    /** Checks Election Safety, Leader Completeness and State Machine Safety (figure 3 of the Raft paper). */
     void check(Actor actor) {
         RaftServer core = actor.server;
         if (core.role().equals("LEADER")) {

@@ -8,7 +8,7 @@ import io.fairlead.raft.message.RequestPreVoteReply;
 import io.fairlead.raft.message.TimeoutNow;
 import org.junit.jupiter.api.Test;
 
-/** Disks that do not answer, and processes that stood still. */
+/** Tests stalled disks and process pauses. */
 class SickMemberScenariosTest {
     private static void diskWaits(Scene scene, long member, long nanos) {
         scene.actor(member).input(core -> core.onDiskDelay(nanos, scene.now()));
@@ -31,7 +31,7 @@ class SickMemberScenariosTest {
         Scene scene = Scene.led(3).elapse(Scene.HEARTBEAT).drop(TimeoutNow.class::isInstance);
         diskWaits(scene, 1, 2 * Scene.E);
         diskWaits(scene, 1, 5 * Scene.E);
-        assertThat(scene.role(1)).as("the other one has its turn first").isEqualTo("LEADER");
+        assertThat(scene.role(1)).as("the transfer is tried first").isEqualTo("LEADER");
         diskWaits(scene, 1, 2 * Scene.E);
         scene.elapse(2 * Scene.E);
         assertThat(scene.role(1)).isEqualTo("LEADER");
@@ -52,7 +52,6 @@ class SickMemberScenariosTest {
         assertThat(scene.leader()).isEqualTo(1);
     }
 
-    /** A leader that nobody can replace is better than none. */
     @Test
     void itGoesOnLeadingIfNobodyElseIsThereOrWhole() {
         Scene alone = Scene.led(3).isolate(1).elapse(Scene.E + Scene.HEARTBEAT);
@@ -83,7 +82,6 @@ class SickMemberScenariosTest {
         assertThat(scene.core(2).explain(scene.now())).isNotEmpty();
     }
 
-    /** It may not stand, and hears of nobody: neither is news after the first time, nor was it removed. */
     @Test
     void whoMayNotStandSaysOnceThatItHasNoLeader() {
         Scene scene = Scene.led(3).isolate(3);
@@ -119,7 +117,7 @@ class SickMemberScenariosTest {
         assertThat(scene.core(1).lastIndex()).isEqualTo(before + 1);
     }
 
-    /** The answers of its followers have waited as long as it stood still: it reads them before it gives up. */
+    /** Responses from the followers may have been queued during the pause. */
     @Test
     void aLeaderThatStoodStillDoesNotStepDownBeforeItHasListened() {
         Scene scene = Scene.led(3).isolate(1).elapse(3 * Scene.E / 2);

@@ -83,7 +83,7 @@ class SlowNetworkTest {
         }
     }
 
-    /** The responses to member 1 take so long, once. */
+    /** Returns a cluster in which the responses to the leader were once delayed by {@code nanos}. */
     private static Scene afterLateResponses(long nanos) {
         return Scene.led(3)
                 .hold(message -> message.to() == 1)

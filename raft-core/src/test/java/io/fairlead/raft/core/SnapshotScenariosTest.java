@@ -19,9 +19,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Followers that need what the log no longer has (§7). */
+/** Tests sending snapshots to followers that need compacted entries (§7). */
 class SnapshotScenariosTest {
-    /** A follower behind the log's start gets a snapshot. */
     @Test
     void followerBehindTheLogsStartGetsASnapshot() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -35,7 +34,6 @@ class SnapshotScenariosTest {
         assertThat(scene.log(3)).isEqualTo("..3 1 |");
     }
 
-    /** Meanwhile nothing else is sent to it, and heartbeats are. */
     @Test
     void nothingIsSentToAPeerThatTakesInASnapshot() {
         Scene scene = Scene.led(3).isolate(3).propose(1).settle();
@@ -47,7 +45,6 @@ class SnapshotScenariosTest {
         assertThat(scene.sent(Heartbeat.class, 3)).isNotEmpty();
     }
 
-    /** Nobody makes a snapshot for a peer that does not answer. */
     @Test
     void silentPeerGetsNoSnapshot() {
         Scene scene = Scene.led(3).isolate(3).propose(1).elapse(2 * Scene.E);
@@ -57,7 +54,6 @@ class SnapshotScenariosTest {
         assertThat(scene.sent(InstallSnapshot.class)).isEmpty();
     }
 
-    /** A snapshot that tells nothing new only moves the commit index. */
     @Test
     void snapshotOfWhatIsThereCutsNothingOff() {
         Scene scene = Scene.led(3).propose(1).propose(1).settle();
@@ -74,7 +70,6 @@ class SnapshotScenariosTest {
         assertThat(other.actor(2).fetching).isEmpty();
     }
 
-    /** A snapshot that fails is offered again. */
     @Test
     void failedSnapshotIsOfferedAgain() {
         Scene scene = Scene.led(3).isolate(3).propose(1).settle();
@@ -90,7 +85,6 @@ class SnapshotScenariosTest {
         assertThat(scene.core(3).commitIndex()).isEqualTo(2);
     }
 
-    /** A snapshot is given up when nothing moves, and not because it takes long. */
     @Test
     void snapshotThatMovesIsNotGivenUpHoweverLongItTakes() {
         Scene scene = Scene.led(3).isolate(3).propose(1).settle();
@@ -106,11 +100,11 @@ class SnapshotScenariosTest {
 
         scene.elapse(12 * Scene.E);
         assertThat(scene.sent(InstallSnapshot.class))
-                .as("nothing has moved for long")
+                .as("offered again after a stall")
                 .hasSizeGreaterThan(1);
     }
 
-    /** Else a follower that has taken in the snapshot would need the next one, and so on. */
+    /** Without the later entries, the follower would need another snapshot as soon as it has installed this one. */
     @Test
     void logBehindASnapshotUnderWayIsKept() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -121,7 +115,6 @@ class SnapshotScenariosTest {
         assertThat(scene.core(1).compactableUpTo(5, scene.now())).isEqualTo(3);
     }
 
-    /** Whatever reconnects the peer will do, not only the snapshot that was offered. */
     @Test
     void anyAnswerThatReconnectsEndsTheSnapshot() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -137,7 +130,7 @@ class SnapshotScenariosTest {
         assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
     }
 
-    /** An offer to nobody would have to be given up first when the follower is there again. */
+    /** An offer to an unreachable follower would have to time out first, which would delay its recovery. */
     @Test
     void whoWasAwayIsOfferedASnapshotWhenItIsBack() {
         Scene scene = Scene.led(3).isolate(3).propose(1).settle();
@@ -154,7 +147,6 @@ class SnapshotScenariosTest {
         assertThat(scene.core(3).commitIndex()).isEqualTo(2);
     }
 
-    /** What becomes of a snapshot says nothing about a peer that follows by now, or about a stranger. */
     @Test
     void lateWordOfASnapshotChangesNothing() {
         Scene scene = Scene.led(3);
@@ -164,7 +156,7 @@ class SnapshotScenariosTest {
         assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.REPLICATE);
     }
 
-    /** It is fetched over connections of its own, which come and go. */
+    /** Snapshots are fetched over separate connections. */
     @Test
     void brokenConnectionDoesNotEndASnapshot() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -175,7 +167,6 @@ class SnapshotScenariosTest {
         assertThat(scene.actor(1).progressOf(3).state()).isEqualTo(Progress.State.SNAPSHOT);
     }
 
-    /** The configuration comes with the snapshot, whatever was in the log. */
     @Test
     void snapshotBringsItsConfiguration() {
         Scene scene = Scene.led(3).isolate(3);
@@ -189,7 +180,7 @@ class SnapshotScenariosTest {
 
         scene.isolate(3).forget().elapse(5 * Scene.E);
         assertThat(scene.sent(RequestPreVote.class))
-                .as("nor does it stand for election any more")
+                .as("a learner does not campaign")
                 .isEmpty();
     }
 
@@ -217,7 +208,7 @@ class SnapshotScenariosTest {
         SnapshotMeta same = Objects.requireNonNull(scene.actor(1).snapshot);
         scene.actor(3).snapshotsHeld = true;
         scene.heal().elapse(2 * Scene.HEARTBEAT);
-        scene.actor(3).fetching.clear(); // From member 1, which dies.
+        scene.actor(3).fetching.clear(); // Drop the fetch from member 1, which is about to crash.
 
         scene.crash(1);
         scene.deliver(new InstallSnapshot(2, 3, 2, same));
@@ -232,10 +223,12 @@ class SnapshotScenariosTest {
 
         SnapshotMeta newer = snapshotAt(scene, 9);
         scene.deliver(new InstallSnapshot(2, 3, 2, newer));
-        assertThat(scene.actor(3).fetching).as("a newer one").containsExactly(newer);
+        assertThat(scene.actor(3).fetching)
+                .as("a newer snapshot replaces the fetch")
+                .containsExactly(newer);
     }
 
-    /** Until then the old log is all that a disk shows that loses the snapshot, and it looks whole. */
+    /** Before the log is reset on disk, a lost snapshot would go undetected, because the old log looks intact. */
     @Test
     void aSnapshotIsAcknowledgedWhenTheLogOnDiskBeginsBehindIt() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -247,7 +240,7 @@ class SnapshotScenariosTest {
 
         scene.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(scene, 3))).settle();
         assertThat(scene.actor(1).progressOf(3).matchIndex())
-                .as("nor if it is offered once more")
+                .as("a repeated offer is not acknowledged early")
                 .isLessThan(3);
 
         scene.actor(3).diskHeld = false;
@@ -255,7 +248,6 @@ class SnapshotScenariosTest {
         assertThat(scene.actor(1).progressOf(3).matchIndex()).isEqualTo(3);
     }
 
-    /** It died before its log began behind the snapshot, and then the snapshot was lost: nobody relied on it. */
     @Test
     void whoLosesASnapshotThatItNeverAcknowledgedIsGivenAnother() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -270,12 +262,11 @@ class SnapshotScenariosTest {
         assertThat(scene.log(3)).isEqualTo("..3");
     }
 
-    /** Whoever waits for a snapshot that is not there yet gets it as soon as it is. */
     @Test
     void snapshotThatWasAskedForIsOfferedAtOnce() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
         scene.actor(1).compact(3);
-        scene.actor(1).snapshot = null; // Of another format, say: it has to be taken anew.
+        scene.actor(1).snapshot = null; // Simulates an unusable snapshot, so that a new one must be taken.
         scene.restart(1).heal().elect(1);
 
         assertThat(scene.sent(InstallSnapshot.class, 3)).hasSize(1);
@@ -287,7 +278,6 @@ class SnapshotScenariosTest {
                 100 + index, new EntryId(1, index), scene.core(1).configuration(), 0, 0, 0);
     }
 
-    /** What becomes of a snapshot that nobody waits for any more changes nothing. */
     @Test
     void endOfAnOlderFetchSaysNothingAboutTheNewest() {
         Scene scene = Scene.led(3).isolate(3);
@@ -321,7 +311,6 @@ class SnapshotScenariosTest {
         assertThat(scene.core(3).incoming.isUnderWay()).isFalse();
     }
 
-    /** Whoever has more already says so, even if it does not know the snapshot's last entry any more. */
     @Test
     void snapshotBehindTheLogsStartIsAnswered() {
         Scene scene = Scene.led(3).propose(1).propose(1).settle();
@@ -332,7 +321,6 @@ class SnapshotScenariosTest {
                 .satisfies(reply -> assertThat(reply.index()).isEqualTo(3));
     }
 
-    /** Nor is it handed what a leader commits while the snapshot is being taken over. */
     @Test
     void whatIsCommittedMeanwhileWaitsForTheNewState() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -356,17 +344,20 @@ class SnapshotScenariosTest {
         assertThat(scene.core(3).commitIndex()).isEqualTo(3);
         assertThat(scene.actor(3).applied).hasSize(before);
         assertThat(scene.core(3).incoming.isUnderWay())
-                .as("nor does it stand for election")
+                .as("the installation is still in progress")
                 .isTrue();
         scene.deliver(new InstallSnapshot(1, 3, 1, snapshotAt(scene, 9)));
-        assertThat(scene.actor(3).fetching).as("one after the other").isEmpty();
+        assertThat(scene.actor(3).fetching)
+                .as("no fetch starts during an installation")
+                .isEmpty();
 
         scene.actor(3).input(core -> core.onSnapshotInstalled(meta, scene.now()));
-        assertThat(scene.actor(3).applied).as("the new state has them").hasSize(before);
+        assertThat(scene.actor(3).applied)
+                .as("the snapshot includes these entries")
+                .hasSize(before);
         assertThat(scene.core(3).appliedIndex()).isEqualTo(3);
     }
 
-    /** While the state machine is replaced nothing is handed to it. */
     @Test
     void nothingIsAppliedWhileAStateIsReplaced() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -395,7 +386,7 @@ class SnapshotScenariosTest {
         assertThat(scene.core(1).compactableUpTo(first + 2, scene.now())).isEqualTo(first + 1);
     }
 
-    /** The first may have been damaged. */
+    /** The earlier snapshot may have been replaced because it was corrupt. */
     @Test
     void of_two_snapshots_of_the_same_state_the_later_one_is_offered() {
         Scene scene = Scene.led(3).crash(3).propose(1).propose(1).settle();
@@ -407,7 +398,7 @@ class SnapshotScenariosTest {
         assertThat(scene.actor(3).installs).containsExactly(scene.actor(1).snapshot);
     }
 
-    /** Member 1, which has one entry, while it replaces its state by a snapshot up to entry 3 that member 2 has offered. */
+    /** Returns a cluster in which member 1 has one entry, and is installing a snapshot from member 2. */
     private static Scene installing(SnapshotMeta snapshot) {
         Scene scene = Scene.of("1: 1 |\n2: 1 |\n3: 1 |").isolate(1);
         scene.actor(1).snapshotsHeld = true;
@@ -446,7 +437,7 @@ class SnapshotScenariosTest {
         scene.deliver(Given.append(1, new EntryId(1, 1), 1, 1));
         scene.deliver(new AppendEntries(2, 1, 1, new EntryId(1, 2), 1, 0, 2, List.of(change.stamp(1, 3))));
         scene.deliver(new TimeoutNow(2, 1, 1)).settle();
-        assertThat(scene.role(1)).as("its state is half replaced").isEqualTo("FOLLOWER");
+        assertThat(scene.role(1)).as("no campaign during an installation").isEqualTo("FOLLOWER");
 
         installed(scene);
 
@@ -464,11 +455,11 @@ class SnapshotScenariosTest {
         assertThat(scene.actor(1).writing).singleElement().matches(batch -> batch.reset() != null && batch.mustSync());
         assertThat(scene.settle().sent).isEmpty();
         assertThat(scene.core(1).configurationId())
-                .as("no entry has brought it")
+                .as("the initial configuration has no entry")
                 .isEqualTo(EntryId.ZERO);
     }
 
-    /** One that a former leadership has asked for. */
+    /** The disk read could have been started when this member was the leader of an earlier term. */
     @Test
     void a_reading_that_nobody_waits_for_does_not_hold_up_a_follower() {
         Scene scene = Scene.led(3);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What a member says of itself and of the others, and what it makes of calls that are not meant for its role. */
+/** Tests the status that a member reports, and its handling of inputs that do not apply to its role. */
 class StatusScenariosTest {
     @Test
     void messages_for_others_and_from_itself_are_dropped() {
@@ -57,12 +57,12 @@ class StatusScenariosTest {
 
         scene.change(1, 1, members("1 2")).settle();
         assertThat(scene.core(1).followers(scene.now()))
-                .as("3 is gone, though it has not heard of it")
+                .as("the removed member is not listed")
                 .extracting(FollowerStatus::member)
                 .containsExactly(2L);
     }
 
-    /** A leader counts from the answers of a quorum, the others from what their leader said. */
+    /** On a leader, the last contact is that with a quorum. On a follower, it is that with the leader. */
     @Test
     void everybody_knows_when_the_group_was_whole_last() {
         Scene scene = Scene.led(3);
@@ -84,7 +84,6 @@ class StatusScenariosTest {
         assertThat(scene.core(2).leaseRemainingNanos(scene.now())).isZero();
     }
 
-    /** An active follower is still fed from the log; one that is silent gets a snapshot when it is back. */
     @Test
     void a_log_may_give_up_what_all_active_followers_have() {
         Scene scene = Scene.led(3).isolate(3);
@@ -100,7 +99,6 @@ class StatusScenariosTest {
         assertThat(scene.core(1).compactableUpTo(4, scene.now())).isEqualTo(4);
     }
 
-    /** A completion of the disk that changes nothing need not wake anybody. */
     @Test
     void a_follower_waits_for_its_disk_only_when_something_follows_from_it() {
         Scene scene = Scene.led(3);
@@ -111,9 +109,11 @@ class StatusScenariosTest {
 
         scene.actor(1).diskHeld = true;
         scene.drop(m -> m instanceof AppendEntriesReply && m.from() == 3).propose(1);
-        assertThat(scene.core(1).awaitsPersisted()).as("nobody has it yet").isFalse();
+        assertThat(scene.core(1).awaitsPersisted())
+                .as("no follower has the entry yet")
+                .isFalse();
         scene.settle();
-        assertThat(scene.core(1).awaitsPersisted()).as("2 has it").isTrue();
+        assertThat(scene.core(1).awaitsPersisted()).as("member 2 has the entry").isTrue();
     }
 
     @Test
@@ -137,7 +137,7 @@ class StatusScenariosTest {
         assertThat(leadership.hasContact(2, scene.now())).isTrue();
         assertThat(leadership.hasContact(9, scene.now())).isFalse();
         assertThat(leadership.isWhole(9)).isFalse();
-        assertThat(Leadership.stamp(0)).as("0 says that no answer is wanted").isNotZero();
+        assertThat(Leadership.stamp(0)).as("0 means that no response is wanted").isNotZero();
     }
 
     @Test

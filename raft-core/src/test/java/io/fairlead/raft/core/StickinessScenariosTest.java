@@ -20,9 +20,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A live leader is not replaced, a lost one is; whose term counts; how long members wait (dissertation §4.2.3; rules K, Q, T). */
+/** Tests leader stickiness, check-quorum, term changes and election timeouts (dissertation §4.2.3, §6.2). */
 class StickinessScenariosTest {
-    /** A live leader is not replaced, and the refusal says so. */
     @Test
     void liveLeaderIsNotReplaced() {
         Scene scene = Scene.led(3).propose(1).settle();
@@ -32,14 +31,13 @@ class StickinessScenariosTest {
         assertThat(voteAnswer(scene, vote(3, 1, 9, 1, 2)))
                 .as("the leader itself")
                 .isEqualTo(Refusal.LEADER_ALIVE);
-        assertThat(scene.core(2).term()).as("and the term stays").isEqualTo(1);
+        assertThat(scene.core(2).term()).as("the term is unchanged").isEqualTo(1);
 
         scene.pass(Scene.E);
         assertThat(voteAnswer(scene, new RequestPreVote(3, 2, 2, new EntryId(1, 2))))
                 .isEqualTo(Refusal.NONE);
     }
 
-    /** A leader that has restarted is voted for by those who still know it as leader. */
     @Test
     void restartedLeaderMayBeElectedAgain() {
         Scene scene = Scene.led(3).restart(1);
@@ -48,7 +46,6 @@ class StickinessScenariosTest {
         assertThat(voteAnswer(scene, vote(1, 2, 2, 1, 1))).isEqualTo(Refusal.NONE);
     }
 
-    /** A quorum that no longer hears the leader may replace it though a follower does. */
     @Test
     void quorumMayReplaceALeaderThatOneFollowerHears() {
         Scene scene = Scene.of(5).elect(1).elapse(Scene.HEARTBEAT);
@@ -56,7 +53,6 @@ class StickinessScenariosTest {
         assertThat(scene.leader()).isIn(3L, 4L, 5L);
     }
 
-    /** Whoever stands has given up its leader, and does not refuse others in that leader's name. */
     @Test
     void whoeverStandsKnowsNoLeader() {
         Scene scene = Scene.led(3).isolate(1);
@@ -66,7 +62,6 @@ class StickinessScenariosTest {
                 .isEqualTo(Refusal.NONE);
     }
 
-    /** Neither granting a question nor proposals, reads and refused votes make a follower wait longer. */
     @Test
     void onlyTheLeaderAndRealVotesMakeAFollowerWait() {
         Scene scene = Scene.led(3).isolate(1);
@@ -81,7 +76,7 @@ class StickinessScenariosTest {
         assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(deadline);
     }
 
-    /** A stale log that raises the term does not silence those who could win. */
+    /** A candidate with a stale log must not delay the members that could win. */
     @Test
     void refusedVoteDoesNotResetTheElectionTimer() {
         Scene scene = Scene.of("1: 1 1\n2: 1 1\n3: 1");
@@ -91,7 +86,9 @@ class StickinessScenariosTest {
         assertThat(scene.core(2).nextDeadlineNanos()).isEqualTo(deadline);
 
         assertThat(voteAnswer(scene, vote(1, 2, 6, 1, 2))).isEqualTo(Refusal.NONE);
-        assertThat(scene.core(2).nextDeadlineNanos()).as("a granted one does").isNotEqualTo(deadline);
+        assertThat(scene.core(2).nextDeadlineNanos())
+                .as("a granted vote resets the timer")
+                .isNotEqualTo(deadline);
     }
 
     @Test
@@ -105,14 +102,12 @@ class StickinessScenariosTest {
         assertThat(scene.actor(1).roles).anyMatch(role -> role.contains("no response from a quorum"));
     }
 
-    /** A group of one asks nobody. */
     @Test
     void onlyVoterNeverResigns() {
         Scene scene = Scene.of("1:\n2 learner:").elect(1).isolate(2).elapse(20 * Scene.E);
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** Learners do not keep a leader in office. */
     @Test
     void learnersAreNoQuorum() {
         Scene scene = Scene.of("1:\n2:\n3:\n4 learner:\n5 learner:\n6 learner:").elect(1);
@@ -120,7 +115,6 @@ class StickinessScenariosTest {
         assertThat(scene.role(1)).isNotEqualTo("LEADER");
     }
 
-    /** A leader that has not heard from a quorum for an election timeout takes nothing on. */
     @Test
     void leaderWithoutAQuorumRefusesProposals() {
         Scene scene = Scene.led(3).isolate(1).elapse(Scene.E + 2 * Scene.HEARTBEAT);
@@ -132,7 +126,6 @@ class StickinessScenariosTest {
         assertThat(scene.actor(1).refusedProposals).hasSize(1);
     }
 
-    /** A member stuck in a higher term tells the leader, and a common term is found. */
     @Test
     void memberInAHigherTermIsFreed() {
         Scene scene = Scene.led(3).isolate(3);
@@ -147,7 +140,6 @@ class StickinessScenariosTest {
         assertThat(scene.leader()).isNotZero();
     }
 
-    /** A higher term makes anyone a follower; only a leader's own words name it. */
     @Test
     void higherTermMakesAFollower() {
         Scene scene = Scene.led(3);
@@ -160,7 +152,6 @@ class StickinessScenariosTest {
         assertThat(scene.core(1).term()).isEqualTo(4);
     }
 
-    /** A candidate concedes to the leader of its own term. */
     @Test
     void candidateConcedes() {
         Scene scene = Scene.of(3).isolate(1);
@@ -173,7 +164,6 @@ class StickinessScenariosTest {
         assertThat(scene.core(1).leader()).isEqualTo(2);
     }
 
-    /** What an old leader says is not done. */
     @Test
     void oldLeaderIsNotObeyed() {
         Scene scene = Scene.of("1 term=3: 1 2\n2 term=3: 1 2");
@@ -188,7 +178,6 @@ class StickinessScenariosTest {
         assertThat(scene.core(1).leader()).isZero();
     }
 
-    /** Waits are spread over [E, 2E), and members seldom wait alike. */
     @Test
     void waitsAreSpreadAndSeldomEqual() {
         int equal = 0;
@@ -220,7 +209,6 @@ class StickinessScenariosTest {
         }
     }
 
-    /** A follower that was paused listens once before it stands. */
     @Test
     void pausedFollowerListensBeforeItStands() {
         Scene scene = Scene.led(3).pass(20 * Scene.E).tick(2);
@@ -229,7 +217,6 @@ class StickinessScenariosTest {
         assertThat(scene.role(2)).isEqualTo("PRE_CANDIDATE");
     }
 
-    /** A tick that is a little late says nothing; one that is later is a pause, and one pause is listened out. */
     @Test
     void onlyALatePartOfATimeoutIsAPause() {
         Scene punctual = Scene.led(3).isolate(2);
@@ -245,7 +232,6 @@ class StickinessScenariosTest {
         }
     }
 
-    /** Whoever stands for election has given up its leader, and with it what it promised: others may have its vote. */
     @Test
     void whoStandsIsBoundByNoPromise() {
         Scene scene =
@@ -257,7 +243,6 @@ class StickinessScenariosTest {
         assertThat(scene.core(2).timer.hasPromised(scene.now())).isFalse();
     }
 
-    /** §5.2: every campaign has an election timeout of its own, and so has a leader that is none any more. */
     @Test
     void everyCampaignHasATimeoutOfItsOwn() {
         Scene scene = Scene.led(3).isolate(3).timeout(3);
@@ -272,7 +257,6 @@ class StickinessScenariosTest {
         assertThat(scene.core(1).nextDeadlineNanos()).isBetween(scene.now() + Scene.E, scene.now() + 2 * Scene.E);
     }
 
-    /** A member that votes and never writes does not hold the others up. */
     @Test
     void memberThatOnlyVotesHoldsNobodyUp() {
         Scene scene = Scene.led(3).drop(m -> m.to() == 3 && m instanceof AppendEntries);
@@ -281,7 +265,6 @@ class StickinessScenariosTest {
         assertThat(scene.log(2)).isEqualTo("1 1 |");
     }
 
-    /** However often a network repeats what a dead leader said, late, another one is elected in time. */
     @Test
     void oldWordsOfADeadLeaderKeepNobodyFromElecting() {
         Scene scene = Scene.led(3).forget().propose(1).settle().elapse(3 * Scene.HEARTBEAT);
@@ -295,13 +278,12 @@ class StickinessScenariosTest {
         assertThat(scene.leader()).isIn(2L, 3L);
     }
 
-    /** Whoever has given up its leader goes on asking for votes when something old arrives, and ends at something new. */
     @Test
     void oldWordsDoNotEndACampaign() {
         Scene scene = Scene.led(3).isolate(1).isolate(3).timeout(3).forget();
         scene.deliver(new Heartbeat(1, 3, 1, 1, 0, 1));
         scene.deliver(new Heartbeat(1, 3, 1, 1, 0, 0));
-        assertThat(scene.sent).as("nor are they answered").isEmpty();
+        assertThat(scene.sent).as("stale heartbeats get no response").isEmpty();
         assertThat(scene.role(3)).isEqualTo("PRE_CANDIDATE");
         assertThat(scene.core(3).leader()).isZero();
 
@@ -310,7 +292,7 @@ class StickinessScenariosTest {
         assertThat(scene.core(3).leader()).isEqualTo(1);
     }
 
-    /** When something was said is said by the clock of who leads the term; another one's may be far ahead. */
+    /** Send times from different leaders cannot be compared, because each leader uses its own clock. */
     @Test
     void lateWordsOfAFormerLeaderDoNotMakeTheNextOneLookOld() {
         Scene scene = Scene.led(3).elect(2).elapse(Scene.HEARTBEAT);
@@ -321,7 +303,6 @@ class StickinessScenariosTest {
         assertThat(scene.core(3).term()).isEqualTo(2);
     }
 
-    /** A monotonic clock may begin below zero; what does not say when it was sent is never news. */
     @Test
     void clocksMayBeginBelowZero() {
         Scene scene = Scene.led(3).isolate(1);
@@ -331,7 +312,6 @@ class StickinessScenariosTest {
         assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(deadline);
     }
 
-    /** Entries that were overtaken are taken all the same, but for as long as before. */
     @Test
     void whatWasOvertakenIsHeededButIsNoSignOfLife() {
         Scene scene = Scene.led(3).hold(m -> m.to() == 3 && m instanceof AppendEntries);
@@ -344,7 +324,7 @@ class StickinessScenariosTest {
         assertThat(scene.core(3).nextDeadlineNanos()).isEqualTo(deadline);
     }
 
-    /** A follower may lack the entry that has added the candidate, and who is told that it was removed falls silent. */
+    /** A follower may lack the entry that added the candidate, so it cannot know that the candidate is not a member. */
     @Test
     void only_the_leader_tells_a_candidate_that_it_has_no_part_in_the_group() {
         Scene scene = Scene.led(3);
@@ -354,7 +334,7 @@ class StickinessScenariosTest {
                 .isEqualTo(Refusal.REMOVED);
     }
 
-    /** The old half has a leader, perhaps, whose lease rests on the promise. */
+    /** One of the outgoing voters may still be the leader and hold a lease. */
     @Test
     void the_only_voter_of_the_new_half_keeps_its_promise_across_a_restart() {
         Scene scene = Scene.of("1 lease: 1\n2: 1\n3: 1");

@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The terms of a log, known from where each begins, against a list with the term of every entry. */
+/** Compares {@link TermIndex} with a plain list that holds the term of every entry. */
 class TermIndexTest {
     private final SplitMix random = new SplitMix(3);
     private final TermIndex terms = new TermIndex(EntryId.ZERO, List.of());
 
-    /** The term of the entry {@link #first}, and of each one behind it. */
+    /** The expected term of each entry, starting at index {@link #first}. */
     private final List<Long> expected = new ArrayList<>(List.of(0L));
 
     private long first;
@@ -62,7 +62,7 @@ class TermIndexTest {
     }
 
     private void compare() {
-        assertThat(terms.termAt(first - 1)).as("what is compacted").isEqualTo(TermIndex.UNKNOWN);
+        assertThat(terms.termAt(first - 1)).as("term of a compacted entry").isEqualTo(TermIndex.UNKNOWN);
         for (int i = 0; i < expected.size(); i++) {
             assertThat(terms.termAt(first + i)).isEqualTo(expected.get(i));
         }

@@ -13,13 +13,12 @@ import io.fairlead.raft.message.RequestVote;
 import io.fairlead.raft.message.TimeoutNow;
 import org.junit.jupiter.api.Test;
 
-/** Handing leadership over (dissertation §3.10). */
+/** Tests leadership transfer (dissertation §3.10). */
 class TransferScenariosTest {
     private static String end(Scene scene, long target) {
-        return scene.actor(1).changes.getOrDefault(100 + target, "under way");
+        return scene.actor(1).changes.getOrDefault(100 + target, "in progress");
     }
 
-    /** There and back, though all voters hear a live leader, and without asking first. */
     @Test
     void transferThereAndBack() {
         Scene scene = Scene.led(3).forget().transfer(1, 2).settle();
@@ -32,7 +31,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(1);
     }
 
-    /** With leases: promises do not hold up what the leader itself asks for. */
     @Test
     void transferWithLeases() {
         Scene scene = Scene.of("1 lease:\n2:\n3:")
@@ -43,7 +41,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(3);
     }
 
-    /** The target is brought up to date first. */
     @Test
     void targetIsCaughtUpFirst() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).elapse(Scene.HEARTBEAT);
@@ -56,7 +53,6 @@ class TransferScenariosTest {
         assertThat(scene.log(3)).startsWith("1 1 1 2");
     }
 
-    /** By a snapshot if it has to be. */
     @Test
     void targetThatNeedsASnapshotGetsItFirst() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();
@@ -66,7 +62,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(3);
     }
 
-    /** What the target has only in memory does not count. */
     @Test
     void targetMustHaveEverythingOnDisk() {
         Scene scene = Scene.led(3);
@@ -79,7 +74,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(2);
     }
 
-    /** Without a name, whoever has everything, though others are there as well. */
     @Test
     void bestIsWhoHasMost() {
         Scene scene = Scene.led(3).drop(m -> m.to() == 2 && m instanceof AppendEntries);
@@ -87,7 +81,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(3);
     }
 
-    /** And among those whose disk is well. */
     @Test
     void sickDiskIsNotChosen() {
         Scene scene = Scene.led(3);
@@ -96,7 +89,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(3);
     }
 
-    /** Whoever may not lead is not asked, though it has more. */
     @Test
     void neitherLearnersNorThoseOfPriorityZeroAreChosen() {
         Scene scene = Scene.of("1:\n2 learner:\n3 priority=0:\n4:").elect(1).elapse(Scene.HEARTBEAT);
@@ -105,7 +97,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(4);
     }
 
-    /** Among equals, whoever is wanted more; else whoever answered last. */
     @Test
     void equalsAreChosenByPriorityAndByTheirLastAnswer() {
         Scene scene = Scene.of("1 priority=5:\n2 priority=1:\n3 priority=3:").elect(1);
@@ -116,12 +107,11 @@ class TransferScenariosTest {
         assertThat(silent.transfer(1, 0).settle().leader()).isEqualTo(3);
     }
 
-    /** A new leader has not heard from anybody yet, and hands over as soon as it has. */
     @Test
     void leaderOfAMomentAgoHandsOver() {
         Scene scene = Scene.of(3).hold(AppendEntries.class::isInstance).elect(1);
         scene.transfer(1, 0).settle();
-        assertThat(end(scene, 0)).isEqualTo("under way");
+        assertThat(end(scene, 0)).isEqualTo("in progress");
 
         scene.heal().elapse(Scene.HEARTBEAT);
         assertThat(scene.leader()).isNotEqualTo(1);
@@ -133,7 +123,6 @@ class TransferScenariosTest {
         assertThat(end(scene, 0)).startsWith("NO_QUORUM");
     }
 
-    /** To itself has no effect, or ends what is under way. */
     @Test
     void transferToItselfEndsAPendingOne() {
         Scene scene = Scene.led(3).transfer(1, 1);
@@ -157,18 +146,17 @@ class TransferScenariosTest {
         assertThat(scene.sent(TimeoutNow.class)).isEmpty();
     }
 
-    /** An election timeout, not longer. */
     @Test
     void transferThatGetsNowhereIsGivenUp() {
         Scene scene = Scene.led(3).isolate(3).propose(1).elapse(Scene.HEARTBEAT).transfer(1, 3);
         scene.elapse(Scene.E - Scene.MILLIS);
-        assertThat(end(scene, 3)).isEqualTo("under way");
+        assertThat(end(scene, 3)).isEqualTo("in progress");
         scene.elapse(2 * Scene.MILLIS);
         assertThat(end(scene, 3)).startsWith("NO_QUORUM");
         assertThat(scene.role(1)).isEqualTo("LEADER");
     }
 
-    /** What is proposed meanwhile is refused for now; the runtime holds it. */
+    /** The core rejects these proposals, and the runtime retries them after the transfer. */
     @Test
     void proposalsWait() {
         Scene scene = Scene.led(3).isolate(3).propose(1).elapse(Scene.HEARTBEAT).transfer(1, 3);
@@ -182,7 +170,6 @@ class TransferScenariosTest {
         assertThat(scene.core(1).lastIndex()).isEqualTo(last + 1);
     }
 
-    /** Someone else's election ends it. */
     @Test
     void higherTermEndsIt() {
         Scene scene = Scene.led(3).isolate(3).propose(1).elapse(Scene.HEARTBEAT).transfer(1, 3);
@@ -191,7 +178,6 @@ class TransferScenariosTest {
         assertThat(scene.role(1)).isEqualTo("FOLLOWER");
     }
 
-    /** Another target replaces the first. */
     @Test
     void anotherTargetReplacesTheFirst() {
         Scene scene = Scene.led(3)
@@ -205,7 +191,6 @@ class TransferScenariosTest {
         assertThat(scene.leader()).isEqualTo(2);
     }
 
-    /** The same target again does not extend the time. */
     @Test
     void sameTargetAgainDoesNotExtendTheTime() {
         Scene scene = Scene.led(3).isolate(3).propose(1).elapse(Scene.HEARTBEAT).transfer(1, 3);
@@ -215,7 +200,6 @@ class TransferScenariosTest {
         assertThat(end(scene, 3)).startsWith("NO_QUORUM");
     }
 
-    /** A target does not lose its vote meanwhile, since changes have to wait. */
     @Test
     void membershipDoesNotChangeMeanwhile() {
         Scene scene = Scene.led(3).isolate(3).propose(1).elapse(Scene.HEARTBEAT).transfer(1, 3);
@@ -223,13 +207,12 @@ class TransferScenariosTest {
         assertThat(scene.actor(1).changes.get(1L)).startsWith("TRANSFER_IN_PROGRESS");
     }
 
-    /** A change that began before and takes the target's vote aborts the transfer. */
     @Test
     void targetThatLosesItsVoteMeanwhileAborts() {
         Scene scene = Scene.led(3).newcomer(4).hold(m -> m instanceof AppendEntriesReply && m.from() == 4);
         scene.change(1, 1, members("1 2 4")).settle();
         scene.drop(m -> m instanceof TimeoutNow).transfer(1, 3);
-        assertThat(end(scene, 3)).isEqualTo("under way");
+        assertThat(end(scene, 3)).isEqualTo("in progress");
 
         for (int i = 0; i < 5; i++) {
             scene.held.forEach(scene::deliver);
@@ -241,7 +224,6 @@ class TransferScenariosTest {
         assertThat(end(scene, 3)).startsWith("REMOVED");
     }
 
-    /** TimeoutNow at a removed member or of an old term is not obeyed. */
     @Test
     void oldTimeoutNowIsNotObeyed() {
         Scene scene = Scene.led(3).transfer(1, 2).settle();
@@ -257,7 +239,6 @@ class TransferScenariosTest {
         assertThat(scene.core(3).term()).isEqualTo(term);
     }
 
-    /** The old leader's heartbeat does not stop the target. */
     @Test
     void heartbeatOfTheOldLeaderDoesNotStopTheTarget() {
         Scene scene =

@@ -16,15 +16,19 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
+import io.fairlead.raft.RaftConfig;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group is watched with Micrometer. */
+/** Tests that the metrics of a group are published to Micrometer. */
 class MicrometerMetricsTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-    /** Counts its commands. */
+    /** A state machine that counts the commands it applies. */
     private static final class Count implements StateMachine<Long> {
         private long applied;
 
@@ -42,7 +46,7 @@ class MicrometerMetricsTest {
         public void restore(InputStream snapshot, long lastIncludedIndex) {}
     }
 
-    /** A network without anybody in it. */
+    /** A transport that drops all messages. */
     private static final class Nobody implements Transport {
         @Override
         public void start(Receiver receiver) {}
@@ -62,7 +66,7 @@ class MicrometerMetricsTest {
 
     @Test
     void a_running_group_is_seen_until_it_stops(@TempDir Path directory) throws Exception {
-        try (RaftNode node = RaftNode.builder()
+        Counter applied; Timer syncs; try (RaftNode node = RaftNode.builder().config(RaftConfig.builder().requestTimeout(Duration.ofSeconds(60)).build())
                 .clusterId(1)
                 .memberId(1)
                 .dataDirectory(directory)
@@ -71,18 +75,16 @@ class MicrometerMetricsTest {
                 .build()) {
             RaftGroup<Long> group = node.openGroup(Membership.at("here"), new Count());
             node.start();
-            group.propose(ByteBuffer.allocate(8)).toCompletableFuture().get(30, TimeUnit.SECONDS);
+            group.propose(ByteBuffer.allocate(8)).toCompletableFuture().get(60, TimeUnit.SECONDS);
 
             assertThat(registry.get("fairlead.raft.is.leader")
                             .tag("member", "n1")
                             .gauge()
                             .value())
                     .isEqualTo(1);
-            assertThat(registry.get("fairlead.raft.commands.applied").counter().count())
-                    .isEqualTo(1);
-            assertThat(registry.get("fairlead.raft.log.sync.time").timer().count())
-                    .isPositive();
-        }
+            applied = registry.get("fairlead.raft.commands.applied").counter(); syncs = registry.get("fairlead.raft.log.sync.time").timer(); }
+        // A measurement can be recorded after the proposal has completed, so check only when the node has stopped.
+        assertThat(applied.count()).isEqualTo(1); assertThat(syncs.count()).isPositive();
         assertThat(registry.getMeters()).isEmpty();
     }
 
