@@ -17,7 +17,10 @@ final class ElectionTimer {
      */
     private static final int FAREWELL_TIMEOUTS = 5;
 
-    /** The elections in a row that use the normal timeout. One split vote is common, and must not delay a failover. */
+    /**
+     * The number of consecutive elections that use the normal timeout. One split vote is common, and must not delay a
+     * failover.
+     */
     private static final int NORMAL_ELECTIONS = 2;
 
     private static final int MAX_DOUBLINGS = 3;
@@ -34,7 +37,7 @@ final class ElectionTimer {
     private boolean unwanted;
     private boolean hasWaitedInVain;
 
-    /** The terms in a row in which this member has voted, and in which no entry is known to be committed. */
+    /** The number of consecutive terms in which this member has voted and no entry is known to be committed. */
     private int elections;
 
     private long lastVoteTerm;

@@ -25,14 +25,17 @@ public interface Outbox {
     void persist(PersistBatch batch);
 
     /**
-     * Apply the entries {@code from..to} (both inclusive) and report {@link RaftServer#onApplied}. All of them are
-     * committed and durable here.
+     * Applies the entries {@code from} to {@code to}, inclusive, and then reports {@link RaftServer#onApplied}. The
+     * entries are committed, and durable on this member.
      *
-     * @param entries exactly these entries, or empty if they are no longer in memory: read them from the log store
+     * @param entries the entries, or an empty list if they must be read from the log store
      */
     void apply(long from, long to, List<Entry> entries);
 
-    /** Read entries {@code from} (inclusive) to {@code to} (exclusive) from disk for {@code peer}, then report {@link RaftServer#onEntriesRead}. */
+    /**
+     * Reads the entries {@code from} (inclusive) to {@code to} (exclusive) from disk for {@code peer}, and then reports
+     * {@link RaftServer#onEntriesRead}.
+     */
     void readEntries(long peer, long from, long to, int maxBytes);
 
     /** A read registered by {@link RaftServer#readIndex} is linearizable once {@code index} is applied here. */
@@ -86,7 +89,7 @@ public interface Outbox {
      */
     default void founderDiffers(long member, String why) {}
 
-    /** Role, term or known leader changed; {@code leader} is 0 if none is known. */
+    /** Reports a change of the role, the term or the known leader. {@code leader} is 0 if none is known. */
     void roleChanged(String role, long term, long leader, String why);
 
     /**
@@ -94,6 +97,6 @@ public interface Outbox {
      */
     void configurationChanged(Configuration configuration, EntryId at, boolean committed);
 
-    /** A requested membership change or leadership transfer ended; {@link Refusal#NONE} says it succeeded. */
+    /** Reports the result of a membership change or leadership transfer. {@link Refusal#NONE} means success. */
     void changeEnded(long changeId, Refusal refusal, String why);
 }

@@ -85,7 +85,7 @@ final class PersistentState {
         }
     }
 
-    /** Makes the end of the repair a part of this step's batch; returns the number of that batch. */
+    /** Records the end of repair mode in the next disk batch, and returns the number of that batch. */
     long endRepair() {
         pendingEndOfRepair = true;
         return batches + 1;

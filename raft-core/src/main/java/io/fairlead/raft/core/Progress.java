@@ -70,7 +70,7 @@ final class Progress {
     long leavesAt = Long.MAX_VALUE;
     /** The time at which the leader stops trying to notify this peer of its removal. */
     long leavesUntil = Long.MAX_VALUE;
-    /** The highest commit index that was sent. */
+    /** The highest commit index that was sent to this peer. */
     long commitSent;
     /** The highest index whose commit a proposal or read on this peer is waiting for. */
     long commitAwaited;

@@ -13,7 +13,7 @@ final class QuorumLatency {
     private long peakNanos;
     private long peakUntil;
 
-    /** Starts with the duration of the election, because no heartbeat has been answered yet. */
+    /** Uses the duration of the election as the first latency estimate, because no heartbeat has had a response yet. */
     QuorumLatency(long timeoutNanos, long electionNanos, long now) {
         this.timeoutNanos = timeoutNanos;
         peakNanos = electionNanos;

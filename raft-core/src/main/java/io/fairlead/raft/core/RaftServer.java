@@ -90,7 +90,7 @@ public final class RaftServer {
 
     // Inputs from the runtime.
 
-    /** A message arrived. Messages meant for another member are dropped. */
+    /** Handles an incoming message. Messages that are addressed to another member are dropped. */
     public void onMessage(RaftMessage message, long now) {
         if (message.to() != settings.memberId() || message.from() == settings.memberId()) {
             return;
@@ -164,7 +164,7 @@ public final class RaftServer {
         }
     }
 
-    /** The state machine has applied everything up to {@code index}. */
+    /** Called when the state machine has applied all entries up to {@code index}. */
     public void onApplied(long index, long now) {
         log.applied(index);
     }
@@ -203,7 +203,7 @@ public final class RaftServer {
         incoming.onFailed(snapshotId);
     }
 
-    /** The state machine has been restored from a snapshot. */
+    /** Called when the state machine has been restored from a snapshot. */
     public void onSnapshotInstalled(SnapshotMeta snapshot, long now) {
         incoming.onInstalled(snapshot, now);
         newestSnapshot = snapshot;
@@ -227,7 +227,7 @@ public final class RaftServer {
         }
     }
 
-    /** Entries before {@code firstIndex} are no longer on disk. */
+    /** Called when compaction has deleted the entries before {@code firstIndex} from disk. */
     public void onCompacted(long firstIndex) {
         log.compactTo(firstIndex);
         configurations.compactTo(log.beforeFirst().index());

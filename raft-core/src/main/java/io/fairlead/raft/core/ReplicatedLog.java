@@ -236,7 +236,10 @@ final class ReplicatedLog {
         return term;
     }
 
-    /** Raises the commit index; never lowers it. */
+    /**
+     * Raises the commit index, and returns whether it changed. A lower index from a delayed message is ignored, because
+     * it would expose committed entries to truncation (figure 2).
+     */
     boolean commitTo(long index) {
         if (index <= commitIndex) {
             return false;
@@ -283,7 +286,7 @@ final class ReplicatedLog {
         return tail.bytes(Math.max(appliedIndex + 1, tail.first()), index);
     }
 
-    /** The state machine has applied up to {@code index}. */
+    /** Records that the state machine has applied all entries up to {@code index}. */
     void applied(long index) {
         if (index > appliedIndex) {
             appliedIndex = index;

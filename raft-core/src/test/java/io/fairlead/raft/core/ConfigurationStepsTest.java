@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The steps from one configuration to another, without a cluster. */
+/** Tests the intermediate configurations of a membership change, without a cluster. */
 class ConfigurationStepsTest {
     @ParameterizedTest
     @CsvSource({

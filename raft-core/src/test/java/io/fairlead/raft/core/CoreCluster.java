@@ -187,7 +187,7 @@ final class CoreCluster {
         return text.toString();
     }
 
-    /** One member: a core, a disk that syncs late, and a state machine that is a list. */
+    /** A simulated member: a real core, a disk with delayed syncs, and a state machine that lists its commands. */
     final class Node implements Outbox {
         final long id;
         final Configuration initial;

@@ -131,27 +131,26 @@ class InvariantsTest {
     @Test
     void replaying_old_messages_in_random_order_violates_no_invariant() {
         for (long seed = 0; seed < 20; seed++) {
-            Scene cluster =
-                    Scene.led(3).isolate(1).propose(1).elect(2).propose(3).settle();
-            cluster.actor(2).compact(3);
-            cluster.heal().elapse(Scene.E).transfer(2, 3);
-            List<RaftMessage> history = cluster.sent;
+            Scene group = Scene.led(3).isolate(1).propose(1).elect(2).propose(3).settle();
+            group.actor(2).compact(3);
+            group.heal().elapse(Scene.E).transfer(2, 3);
+            List<RaftMessage> history = group.sent;
             assertThat(history).hasAtLeastOneElementOfType(InstallSnapshot.class);
 
             SplitMix random = new SplitMix(seed);
             for (int i = 0; i < 500; i++) {
-                cluster.deliver(history.get((int) random.below(history.size())));
+                group.deliver(history.get((int) random.below(history.size())));
                 if (i % 50 == 49) {
-                    cluster.restart(1 + random.below(3)).elapse(Scene.E);
+                    group.restart(1 + random.below(3)).elapse(Scene.E);
                 }
             }
 
-            long leaderId = cluster.elapse(10 * Scene.E).leader();
-            cluster.propose(leaderId).elapse(Scene.E);
+            long leaderId = group.elapse(10 * Scene.E).leader();
+            group.propose(leaderId).elapse(Scene.E);
             for (long id = 1; id <= 3; id++) {
-                assertThat(cluster.core(id).commitIndex())
+                assertThat(group.core(id).commitIndex())
                         .as("seed %d", seed)
-                        .isEqualTo(cluster.core(leaderId).lastIndex());
+                        .isEqualTo(group.core(leaderId).lastIndex());
             }
         }
     }

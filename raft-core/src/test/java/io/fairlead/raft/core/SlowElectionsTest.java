@@ -48,7 +48,7 @@ class SlowElectionsTest {
         for (int seed = 0; seed < 50; seed++) {
             Scene scene = Scene.of(3);
             for (int i = 0; i < seed; i++) {
-                scene.restart(1).restart(2).restart(3); // Each start draws another seed.
+                scene.restart(1).restart(2).restart(3); // Each restart gives the member a different random seed.
             }
             assertThat(electsWithin(scene, 10_000, first, second, third))
                     .as("seed %d%n%s", seed, scene)

@@ -184,7 +184,7 @@ class SnapshotScenariosTest {
                 .isEmpty();
     }
 
-    /** The leader that offered the snapshot dies, the next one has the entries, and then only this member can lead. */
+    /** The fetch from the crashed leader must not block a later election that only member 3 can win. */
     @Test
     void whoHasCaughtUpByEntriesWaitsForNoSnapshot() {
         Scene scene = Scene.led(3).isolate(3).propose(1).propose(1).settle();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A seed that once failed must fail again, on any machine and in any later version. */
+/** Tests that the random sequence is stable, so that a failing seed can be reproduced on any machine. */
 class SplitMixTest {
     @Test
     void a_seed_gives_the_numbers_that_splitmix64_is_defined_by() {

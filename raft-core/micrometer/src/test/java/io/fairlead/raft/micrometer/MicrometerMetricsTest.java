@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.Metric;
+import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.RaftMessage;
@@ -11,15 +12,14 @@ import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.Metrics.Recorder;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.raft.spi.Transport;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import io.fairlead.raft.RaftConfig;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +66,12 @@ class MicrometerMetricsTest {
 
     @Test
     void a_running_group_is_seen_until_it_stops(@TempDir Path directory) throws Exception {
-        Counter applied; Timer syncs; try (RaftNode node = RaftNode.builder().config(RaftConfig.builder().requestTimeout(Duration.ofSeconds(60)).build())
+        Counter applied;
+        Timer syncs;
+        try (RaftNode node = RaftNode.builder()
+                .config(RaftConfig.builder()
+                        .requestTimeout(Duration.ofSeconds(60))
+                        .build())
                 .clusterId(1)
                 .memberId(1)
                 .dataDirectory(directory)
@@ -82,9 +87,12 @@ class MicrometerMetricsTest {
                             .gauge()
                             .value())
                     .isEqualTo(1);
-            applied = registry.get("fairlead.raft.commands.applied").counter(); syncs = registry.get("fairlead.raft.log.sync.time").timer(); }
+            applied = registry.get("fairlead.raft.commands.applied").counter();
+            syncs = registry.get("fairlead.raft.log.sync.time").timer();
+        }
         // A measurement can be recorded after the proposal has completed, so check only when the node has stopped.
-        assertThat(applied.count()).isEqualTo(1); assertThat(syncs.count()).isPositive();
+        assertThat(applied.count()).isEqualTo(1);
+        assertThat(syncs.count()).isPositive();
         assertThat(registry.getMeters()).isEmpty();
     }
 
