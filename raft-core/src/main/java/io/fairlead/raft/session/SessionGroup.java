@@ -265,6 +265,11 @@ public final class SessionGroup<R> implements RaftGroup<R> {
     public void propose(Entry proposal, ProposalCallback<? super R> callback) {
         group.propose(proposal, new ProposalCallback<Answer<R>>() {
             @Override
+            public boolean hasGivenUp() {
+                return callback.hasGivenUp();
+            }
+
+            @Override
             public void onApplied(long index, Answer<R> answer) {
                 if (answer instanceof Answer.Result<R> result) {
                     callback.onApplied(index, result.value());

@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.Membership;
+import io.fairlead.raft.RaftException;
+import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.RaftStatus.Role;
 import io.fairlead.raft.message.Member;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +81,35 @@ class SessionsOnClusterTest {
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(0L);
+    }
+
+    @Test
+    void canceled_proposal_without_a_session_is_not_applied() {
+        for (long id = 1; id <= 3; id++) {
+            start(id);
+        }
+        Session<Long> session = get(group(1).openSession());
+        CompletableFuture<Object> outcome = new CompletableFuture<>();
+
+        group(1).propose(group(1).newProposal(add(5)), new RaftGroup.ProposalCallback<Long>() {
+            @Override
+            public boolean hasGivenUp() {
+                return true;
+            }
+
+            @Override
+            public void onApplied(long index, Long sum) {
+                outcome.complete(sum);
+            }
+
+            @Override
+            public void onFailed(RaftException failure) {
+                outcome.complete(failure.effect());
+            }
+        });
+
+        assertThat(get(outcome)).isEqualTo(RaftException.Effect.NONE);
+        assertThat(get(session.propose(add(1)))).isEqualTo(1);
     }
 
     @Test
