@@ -48,13 +48,10 @@ class LinkedProgramTest {
                 .start();
         try (PrintStream in = new PrintStream(process.getOutputStream(), true);
                 BufferedReader out = process.inputReader()) {
-            // On an overloaded machine a proposal can time out and still commit, so retry until one succeeds.
-            String response;
-            do {
-                in.println(1);
-                response = out.readLine();
-            } while (response != null && !response.startsWith("sum "));
-            assertThat(response).matches("sum [1-9]\\d*, leader 1");
+            in.println("40 2");
+
+            assertThat(out.readLine()).isEqualTo("sum 40, leader 1");
+            assertThat(out.readLine()).isEqualTo("sum 42, leader 1");
         } finally {
             process.destroyForcibly().waitFor();
         }
