@@ -1,9 +1,9 @@
 /*
- * Stands before libc, and gives a process clocks of its own: they run faster or slower than those of the machine, and the
- * wall clock can be set. Timed waits keep to them. The file that MEMBER_CLOCK names says how they run, and may change at
- * any time; io.fairlead.chaos.real.nemesis.MemberClock writes it.
+ * A library for LD_PRELOAD that makes a process's clocks run faster or slower than the machine's, and shifts its wall
+ * clock. Timed waits follow the changed clocks. The settings are in the file that MEMBER_CLOCK names, which
+ * io.fairlead.chaos.real.nemesis.MemberClock may update at any time.
  *
- * Reading a clock costs a few nanoseconds more than without: there is no lock and no call of the system.
+ * Reading a clock takes only a few nanoseconds longer, because it needs no lock or system call.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

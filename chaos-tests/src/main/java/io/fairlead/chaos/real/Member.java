@@ -122,9 +122,8 @@ public final class Member {
         program = other;
     }
 
-    /** Replaces the additional environment variables for the member's next starts. */
+    /** Adds environment variables for the member's next starts. */
     public synchronized void hasEnvironment(Map<String, String> variables) {
-        environment.clear();
         environment.putAll(variables);
     }
 
