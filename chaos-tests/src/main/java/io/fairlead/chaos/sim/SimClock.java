@@ -14,9 +14,9 @@ public final class SimClock implements Clock {
     private final long origin;
     private final List<Long> jumps = new ArrayList<>();
     private long wallOffsetMillis;
-    private long rateBase;
+
     private long ownBase;
-    private double rate;
+    private final double rate;
 
     /**
      * Creates a clock that is derived from virtual time.
@@ -42,20 +42,12 @@ public final class SimClock implements Clock {
     }
 
     private long own(long virtual) {
-        return ownBase + (long) ((virtual - rateBase) * rate);
+        return ownBase + (long) (virtual * rate);
     }
 
     /** Converts a duration on this clock to virtual time. */
     public long toVirtual(long ownNanos) {
         return (long) Math.ceil(ownNanos / rate);
-    }
-
-    /** Changes the clock's rate from now on, without changing its current reading. */
-    public void setRate(double newRate) {
-        long now = tasks.now();
-        ownBase = own(now);
-        rateBase = now;
-        rate = newRate;
     }
 
     /** Lets the monotonic clock jump forward, as after a suspended machine wakes up. */

@@ -29,11 +29,6 @@ public final class ConsulAttributes {
         return read(registered, TAGS, List.of(), text -> List.of(fromJson(text, String[].class)));
     }
 
-    /** Whether an instance has a tag, ignoring case. */
-    public static boolean hasTag(RegisteredInstance registered, String tag) {
-        return tags(registered).stream().anyMatch(tag::equalsIgnoreCase);
-    }
-
     /** An instance's weight while it or its node has a check in the warning state. */
     public static int warningWeight(Instance instance) {
         String weight = instance.extras().getOrDefault(WARNING_WEIGHT, "1");
