@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the manual shows is there, and works. */
+/** Checks the manual's links and page structure, and that its code samples are compiled or run by tests. */
 class ManualPagesTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern BLOCK = Pattern.compile("(?m)^```(\\w*)\n(.*?)^```", Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\[[^]\\n]*]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
-    /** Pages whose commands are typed by {@link OperatingManualTest} and {@link ManualsTest}. */
+    /** Pages whose shell commands are run by {@link OperatingManualTest} or {@link ManualsTest}. */
     private static final Set<String> TYPED = Set.of(
             "docs/compatibility/consul.md",
             "docs/compatibility/etcd-v2.md",
@@ -55,19 +55,19 @@ class ManualPagesTest {
             "docs/security/teams.md",
             "docs/security/tls.md");
 
-    /** Pages whose commands are not. */
+    /** Pages whose shell commands no JUnit test runs, each with the reason. */
     private static final Set<String> NOT_TYPED = Set.of(
             // CI runs the quick start and the build.
             "README.md",
-            // The same as README.md.
+            // This translation has the same commands as README.md.
             "README.zh-CN.md",
-            // It needs root and systemd; .ci/packages tests the package.
+            // The commands need root and systemd; .ci/packages tests the package.
             "docs/deployment/debian.md",
-            // It needs a container runtime; .ci/packages tests the image.
+            // The commands need a container runtime; .ci/packages tests the image.
             "docs/deployment/docker.md",
-            // It needs a Kubernetes cluster; .ci/packages checks the chart.
+            // The commands need a Kubernetes cluster; .ci/packages checks the chart.
             "docs/deployment/kubernetes.md",
-            // Its services need two languages and run until they are upgraded.
+            // The example needs two language runtimes, and its services keep running until they are upgraded.
             "docs/examples/graceful-upgrade/README.md");
 
     private static List<Path> pages() throws IOException {
@@ -132,7 +132,7 @@ class ManualPagesTest {
         return Files.exists(file) && (anchor < 0 || anchors(file).contains(target.substring(anchor + 1)));
     }
 
-    /** As GitHub names headings. */
+    /** Returns the anchors that GitHub generates for a file's headings. */
     private static Set<String> anchors(Path file) {
         try {
             return HEADING.matcher(Files.readString(file))
@@ -158,7 +158,7 @@ class ManualPagesTest {
         for (Path page : pages()) {
             for (String program : blocks(page, "java")) {
                 assertThat(sources.stream().anyMatch(source -> source.contains(squeezed(program))))
-                        .as("%s: in the sources stands%n%s", page, program)
+                        .as("%s: a source file must contain%n%s", page, program)
                         .isTrue();
             }
         }
@@ -174,7 +174,7 @@ class ManualPagesTest {
             if (!blocks(page, "sh").isEmpty()) {
                 assertThat(TYPED.contains(ROOT.relativize(page).toString())
                                 || NOT_TYPED.contains(ROOT.relativize(page).toString()))
-                        .as("%s: type its commands in ManualsTest", page)
+                        .as("%s: run its commands in ManualsTest", page)
                         .isTrue();
             }
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The JVM options that the start scripts choose. */
+/** Tests the JVM options that the start scripts choose. */
 class MemberOptionsTest {
     private static final Path HOME = Path.of("src/dist").toAbsolutePath();
 

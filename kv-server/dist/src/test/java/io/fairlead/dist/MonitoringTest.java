@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dashboard and the alerts that come with the server. */
+/** Tests the Grafana dashboard and Prometheus alerts in the distribution. */
 class MonitoringTest {
     private static final Path MONITORING = Path.of("src/dist/monitoring");
     private static final Path CASES = Path.of("src/test/resources/monitoring/alerts-test.yml");

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the shell commands of the security and operations pages, in the order in which a reader follows them. */
 @Tag("extended")
 class OperatingManualTest {
-    /** Waits until the members of the TLS page are ready, which the page leaves to the reader. */
+    /**
+     * Shell commands that wait until the members started by the manual's TLS page are ready. The page itself omits this
+     * step.
+     */
     private static final String WAIT = """
             ready() { curl -s --cacert ca.crt --cert root.crt --key root.key "https://127.0.0.1:$1/readyz" | grep -q ok; }
             for port in 2379 22379 32379; do
@@ -97,7 +100,10 @@ class OperatingManualTest {
                         "eureka, legacy\ndns, legacy\n");
     }
 
-    /** Returns a port prefix, like 1237 on the pages, that gives a free port when a member's number is appended. */
+    /**
+     * Returns a replacement for a port prefix in the manual, such as 1237, that gives a free port when a member's
+     * number is appended.
+     */
     private static String freePortPrefix(String other) {
         while (true) {
             String prefix = String.valueOf(FreePort.next() / 10);

@@ -47,7 +47,7 @@ class ThirdPartyNoticesTest {
         return jar.toString();
     }
 
-    /** Returns what the generator prints. */
+    /** Runs the notices generator on the JARs and returns its console output. */
     private String generate(String... jars) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

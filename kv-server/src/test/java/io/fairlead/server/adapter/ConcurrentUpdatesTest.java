@@ -19,7 +19,9 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Adapters that read before they write stay correct, and do not give up, when clients race. */
+/**
+ * Tests that adapters which read before they write stay correct, and keep retrying, when clients write concurrently.
+ */
 @KvCluster(options = "--enable-v2")
 @Timeout(180)
 class ConcurrentUpdatesTest {

@@ -20,7 +20,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The replicated default limits, as the clients of each protocol see them. */
+/** Tests how each protocol reports that a request exceeds one of the cluster-wide default limits. */
 @Tag("extended")
 class DefaultLimitsTest {
     private static final String INSTANCES = "/registry/v1/services/orders/instances/";

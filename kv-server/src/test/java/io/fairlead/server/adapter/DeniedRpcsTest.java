@@ -15,12 +15,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every method in the server's table that is neither etcd's nor gRPC's own, asked by those who may not. */
+/**
+ * Calls every gRPC method of the adapters without sufficient credentials. etcd's methods and gRPC's standard services
+ * are excluded.
+ */
 @Timeout(120)
 class DeniedRpcsTest {
     private static final String NACOS = "Request/request";
 
-    /** Open to all: it carries only what calls that were allowed have subscribed to. */
+    /** This stream needs no credentials: it only delivers pushes for subscriptions that were already authorized. */
     private static final String NACOS_STREAM = "BiRequestStream/requestBiStream";
 
     private static final List<String> NACOS_TYPES = List.of(
@@ -47,7 +50,7 @@ class DeniedRpcsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"nobody,user name is empty", "small,permission denied", "expired,invalid auth token"})
+    @CsvSource({"anonymous,user name is empty", "limited,permission denied", "expired,invalid auth token"})
     void every_method_of_an_adapter_checks_its_caller(String who, String refusal) throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder()
                         .options("--auth-token-ttl=" + (who.equals("expired") ? 1 : 300))
@@ -55,15 +58,16 @@ class DeniedRpcsTest {
                 Calls calls = new Calls(kv.endpoints().get(0).getAuthority())) {
             HttpTester http = AdapterSupport.http(kv.members().get(0));
             AdapterSupport.enableUsers(http);
-            Calls user = who.equals("nobody")
+            Calls user = who.equals("anonymous")
                     ? calls
                     : calls.withToken(
-                            who.equals("small")
+                            who.equals("limited")
                                     ? AdapterSupport.token(http, "app")
                                     : AdapterSupport.expiredToken(http));
             for (Rpc rpc : kv.members().get(0).server().rpcs().all()) {
-                // A user's xDS resources are filtered instead; see DiscoveryTeamsTest.
-                boolean isFiltered = who.equals("small") && rpc.name().startsWith("envoy.");
+                // For a user with limited permissions, xDS filters the resources instead of rejecting the call. See
+                // DiscoveryTeamsTest.
+                boolean isFiltered = who.equals("limited") && rpc.name().startsWith("envoy.");
                 if (!isFiltered
                         && !rpc.name()
                                 .matches("(etcdserverpb|v3lockpb|v3electionpb|grpc)\\..*|" + NACOS + "|"
@@ -85,8 +89,8 @@ class DeniedRpcsTest {
                                     .toStringUtf8())
                             .as(type)
                             .contains(
-                                    who.equals("small") && type.equals("ServiceList")
-                                            ? List.of("\"serviceNames\":[]") // A user's lists are filtered.
+                                    who.equals("limited") && type.equals("ServiceList")
+                                            ? List.of("\"serviceNames\":[]") // Lists are filtered, not rejected.
                                             : List.of("\"errorCode\":403", refusal));
                 }
             }

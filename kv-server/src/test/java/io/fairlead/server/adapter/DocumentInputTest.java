@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Input as people and their tools write it is stored intact, or refused with the cause. */
+/** Tests that unusual document input is either stored intact or rejected with an explanation. */
 class DocumentInputTest {
     private static final String DOCUMENTS = "/config/v1/documents/";
     private static final String NACOS = "/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=";

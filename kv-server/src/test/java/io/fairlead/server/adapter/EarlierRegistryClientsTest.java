@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Registry requests that earlier releases accepted. All checks point at the test's own member. */
+/**
+ * Tests that registry requests which earlier releases accepted still work. All health checks probe the test's own
+ * member.
+ */
 class EarlierRegistryClientsTest {
     private static final String SERVICES = "/registry/v1/services/";
     private static final String REGISTER = "/v1/agent/service/register";

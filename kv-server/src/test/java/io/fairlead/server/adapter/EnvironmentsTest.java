@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Export, import, clone, compare, search and namespaces, through the native API and that of Nacos. */
+/** Tests document export, import, clone, comparison, search and namespaces, through the native and Nacos APIs. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EnvironmentsTest {

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients whose libraries clash with each other's, unmodified and each in a process of its own, while a leader dies. */
+/**
+ * Tests unmodified framework clients during a leader failure. Each runs in its own process, because their libraries
+ * conflict.
+ */
 @KvCluster(members = 3, options = "--election-timeout=1000")
 @Timeout(400)
 @Tag("extended")
@@ -39,13 +42,13 @@ class FrameworksTest {
     private ClientProgram run(String libraries, String program, String... arguments) throws IOException {
         assumeTrue(
                 Files.exists(CLIENTS.resolve(libraries)),
-                libraries + " is not there: see .ci/run, which puts it into " + CLIENTS);
+                libraries + " is missing; .ci/run installs it in " + CLIENTS);
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", // a good part of each start
+                "-XX:-BytecodeVerificationRemote", // Shortens JVM startup.
                 "-XX:+UseSerialGC",
                 "-Duser.home=" + Files.createTempDirectory(home, libraries),
                 "-Dnacos.server.grpc.port.offset=0",
@@ -68,7 +71,9 @@ class FrameworksTest {
                 .isEqualTo(kind + line));
     }
 
-    /** Each registers itself at port 1, and prints the ports of its service and a setting whenever they change. */
+    /**
+     * Each client registers with port 1, and prints its service's ports and a configuration value whenever they change.
+     */
     @ParameterizedTest
     @CsvSource({"nacos1,OldNacos", "alibaba,Alibaba"})
     void a_client_of_nacos_hears_of_instances_and_settings(String name, String program, EmbeddedKv kv)

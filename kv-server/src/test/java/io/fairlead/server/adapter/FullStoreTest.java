@@ -45,7 +45,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store at its quota: history is compacted, and live data raises an alarm that every protocol reports. */
+/**
+ * Tests a store at its quota: history is compacted, and too much live data raises an alarm that every protocol reports.
+ */
 class FullStoreTest {
     private static final int QUOTA_BYTES = 3_000_000;
     private static final String QUOTA = "--quota-backend-bytes=" + QUOTA_BYTES;
@@ -84,7 +86,7 @@ class FullStoreTest {
         }
     }
 
-    /** Returns how many writes were accepted. */
+    /** Writes until the store is full, and returns the number of accepted writes. */
     private static int fill(EmbeddedMember member, Function<Integer, String> key) {
         for (int i = 0; i < 40; i++) {
             KvResult result = put(member, key.apply(i), 200_000).join();
@@ -198,7 +200,8 @@ class FullStoreTest {
                                     .isBetween(200, 204));
 
             restarted.send(
-                    "POST", "/v3/kv/deleterange", "{\"key\":\"bGl2ZS8x\",\"range_end\":\"bGl2ZS8y\"}"); // live/1*
+                    // Deletes live/1*.
+                    "POST", "/v3/kv/deleterange", "{\"key\":\"bGl2ZS8x\",\"range_end\":\"bGl2ZS8y\"}");
             overwrite(member, 1, 1, 200_000);
             assertThat(replica(member).alarms()).isEmpty();
         }

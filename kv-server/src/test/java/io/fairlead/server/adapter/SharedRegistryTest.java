@@ -18,7 +18,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** One registry behind all doors. */
+/** Tests that all protocol adapters share one service registry. */
 @KvCluster
 @Timeout(180)
 class SharedRegistryTest {

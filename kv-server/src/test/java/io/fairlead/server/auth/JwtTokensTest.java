@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** JSON Web Tokens with the keys that etcd's setting names. */
+/** Tests JSON Web Tokens configured through etcd's {@code --auth-token} option. */
 class JwtTokensTest {
     private static final User ANN =
             User.newBuilder().setName(ByteString.copyFromUtf8("ann")).build();
@@ -64,7 +64,7 @@ class JwtTokensTest {
         return file;
     }
 
-    /** As openssl's newer commands write private keys. */
+    /** Writes a private key in PKCS#8 format, as newer OpenSSL commands do. */
     private Path pkcs8(Key key) throws IOException {
         String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(key.getEncoded());
         return Files.writeString(
@@ -94,7 +94,7 @@ class JwtTokensTest {
                         .holder(token, accounts))
                 .isEqualTo("ann");
         assertThat(tokens("sign-method=" + method + ",pub-key=" + other).issue(ANN, accounts.state()))
-                .as("only checked here")
+                .as("a public key cannot issue tokens")
                 .isEmpty();
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Passwords as etcd hides them. */
+/** Tests bcrypt password hashing and the queue of pending password checks. */
 class PasswordHasherTest {
     private final PasswordHasher passwords = new PasswordHasher(4);
 
@@ -50,7 +50,7 @@ class PasswordHasherTest {
                 .isTrue();
     }
 
-    /** Checking each of them would take longer than the timeout. */
+    /** Running bcrypt separately for each of the 1,000 requests would exceed the test's timeout. */
     @Test
     void queued_requests_with_the_same_password_share_one_check() throws Exception {
         ByteString hash = get(new PasswordHasher(13).hashPassword("here", () -> false, "secret"));

@@ -16,7 +16,7 @@ import java.time.ZoneOffset;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How long a token counts, and where. */
+/** Tests the validity and expiry of simple authentication tokens. */
 class SimpleTokensTest {
     private static final Duration TTL = Duration.ofMinutes(5);
 
@@ -24,7 +24,7 @@ class SimpleTokensTest {
     private final Accounts accounts = new Accounts();
     private final Tokens tokens = new SimpleTokens(TTL, clock, () -> clock.nanos, 10_000);
 
-    /** Shows the time that the test says it is. */
+    /** A clock that the test advances manually. */
     private static final class MovedClock extends Clock {
         private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -130,7 +130,7 @@ class SimpleTokensTest {
         for (int length = 0; length < token.length(); length++) {
             assertInvalid(tokens, token.substring(0, length));
         }
-        for (int i = 0; i < token.length() - 1; i++) { // the last one has bits that stand for nothing
+        for (int i = 0; i < token.length() - 1; i++) { // Skip the last Base64 character, which has unused bits.
             char other = token.charAt(i) == 'A' ? 'B' : 'A';
             assertInvalid(tokens, token.substring(0, i) + other + token.substring(i + 1));
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bootstrapping with etcd's v3 discovery protocol. */
+/** Tests bootstrapping with etcd's v3 discovery protocol. */
 @Timeout(60)
 class ClusterDiscoveryTest {
     private static OneMember service;
@@ -55,7 +55,7 @@ class ClusterDiscoveryTest {
         }
     }
 
-    /** No member is started, so nothing listens at the peer URL. */
+    /** Runs discovery for a member and returns its configuration, without starting the member. */
     private ServerConfig discover(String token, int member, String... options) {
         return Settings.parse(Stream.concat(
                         Stream.of(

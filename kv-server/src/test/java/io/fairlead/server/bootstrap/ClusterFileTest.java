@@ -11,7 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that starts without anybody to ask knows who the others are. */
+/**
+ * Tests the file that stores the cluster token and member names, so that a member knows them without contacting its
+ * peers.
+ */
 class ClusterFileTest {
     @TempDir
     Path directory;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose disk gives back something else than the store wrote. */
+/** Tests the recovery of a member whose store files are corrupt. */
 @Tag("extended")
 class DamagedStoreTest {
     private static final int KEYS = 500;
@@ -64,7 +64,10 @@ class DamagedStoreTest {
         }
     }
 
-    /** Where values are, but neither in the first blocks nor in the last ones: these are read when a member starts. */
+    /**
+     * Flips bits in the middle of the large SST files. The first and last blocks stay intact, because a member reads
+     * them at startup.
+     */
     private void damageValues() throws IOException {
         for (Path table : files(".*\\.sst")) {
             if (Files.size(table) < KEYS * 1_000) {
@@ -82,7 +85,7 @@ class DamagedStoreTest {
     }
 
     private void awaitAll(String value) {
-        Awaitility.await("the member has what the others have")
+        Awaitility.await("the member has all keys")
                 .atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions()
@@ -110,8 +113,8 @@ class DamagedStoreTest {
     }
 
     /**
-     * RocksDB writes no more once it has failed to rewrite a file. It rewrites that of the keys soon after a start, and small values
-     * stand there with their keys; nobody reads these.
+     * RocksDB rejects all writes after a failed compaction. Small values are stored with the keys, whose file is
+     * compacted soon after startup. No client reads these values, so only the compaction finds the corruption.
      */
     @Test
     void a_member_that_cannot_write_on_is_refilled() throws Exception {
@@ -121,9 +124,9 @@ class DamagedStoreTest {
         cluster.start(1);
 
         put("after");
-        // The file is rewritten in the background, and the member notices the failure at its next write.
+        // Compaction runs in the background, and the member notices its failure at the next write.
         try (Client client = cluster.client(0)) {
-            Awaitility.await("the member notices the damage")
+            Awaitility.await("the member detects the corruption")
                     .atMost(Duration.ofSeconds(90))
                     .until(() -> {
                         client.getKVClient().put(bytes("write"), bytes("")).get(60, TimeUnit.SECONDS);
@@ -149,7 +152,7 @@ class DamagedStoreTest {
         assertThat(cluster.stop(1)).isZero();
     }
 
-    /** The others have no leader without this one, so what is left of its store may be needed. */
+    /** The other members have no quorum without this one, so its corrupt store may be needed for recovery. */
     @Test
     void one_that_the_others_need_keeps_what_it_has() throws Exception {
         assertThat(cluster.stop(1)).isZero();
@@ -160,7 +163,7 @@ class DamagedStoreTest {
 
         cluster.start(1);
 
-        Awaitility.await("it gives up")
+        Awaitility.await("startup fails")
                 .atMost(Duration.ofSeconds(90))
                 .until(() -> Files.readString(cluster.logFile(1)).contains("the store cannot be opened"));
         assertThat(cluster.dataDirectory(1).resolve("kv.distrusted")).doesNotExist();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-/** A data directory outlives the options that it was made with, and belongs to nobody else. */
+/** Tests the creation and validation of the data directory. */
 class DataDirectoryTest {
     @TempDir
     Path directory;

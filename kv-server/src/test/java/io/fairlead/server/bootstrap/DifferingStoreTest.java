@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member whose store is not that of the others, as a fault of its memory or its disk could make it. */
+/** Tests a member whose store has diverged from its peers, as after a memory or disk fault. */
 @Tag("extended")
 class DifferingStoreTest {
     private static final GetOption HERE =
@@ -32,7 +32,10 @@ class DifferingStoreTest {
     @TempDir
     Path directory;
 
-    /** With little in the log the member has all of it itself; with more than a log keeps it needs a snapshot. */
+    /**
+     * With little data, the member rebuilds its store from its own log. With more than the log retains, it needs a
+     * snapshot.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 90})
     void is_found_out_and_refilled(int megabytes) throws Exception {
@@ -52,7 +55,7 @@ class DifferingStoreTest {
             cluster.setOptions("--initial-corrupt-check=true");
             cluster.start(1);
 
-            Awaitility.await("it is as the others")
+            Awaitility.await("the member has the correct values")
                     .atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(100))
                     .ignoreExceptions()
@@ -71,7 +74,9 @@ class DifferingStoreTest {
         }
     }
 
-    /** In the place of the next entry of the log, which this member will take for known. */
+    /**
+     * Writes directly to the store at the next log index, so that the member later skips the real entry at that index.
+     */
     private static void putSecretly(Path store, String key, String value) {
         KvStateMachine machine = KvStateMachine.open(store, KvOptions.defaults());
         PutRequest put = PutRequest.newBuilder()

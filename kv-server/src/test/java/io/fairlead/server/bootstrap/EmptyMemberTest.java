@@ -33,7 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members without data that are started with the same options as at a bootstrap, in clusters that have other IDs. */
+/**
+ * Tests members that start without data, with bootstrap options, in a cluster whose IDs differ from those derived from
+ * the options.
+ */
 class EmptyMemberTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ROOT = "{\"name\":\"root\",\"password\":\"secret\"}";

@@ -12,7 +12,10 @@ class HeapSizerTest {
     private long cycleMillis;
     private long uptimeMillis;
 
-    /** Runs cycles of 200 ms, each when the room is used up, and returns the last limit in MiB, without the reserve. */
+    /**
+     * Simulates garbage collection cycles of 200 ms, each when the heap reaches its limit. Returns the final limit in
+     * MiB, excluding the reserve.
+     */
     private long limitAt(long usedMib, long allocatedMibPerSecond) {
         long limit = 2 * usedMib;
         for (int cycle = 0; cycle < 6; cycle++) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members on Unix sockets, restarted with other options than at their first start. */
+/** Tests members on Unix sockets that are restarted with different options. */
 class RestartOptionsTest {
     @TempDir
     Path directory;
@@ -53,7 +53,7 @@ class RestartOptionsTest {
 
     @Test
     void initial_options_apply_once_and_a_forced_recovery_removes_the_other_members() throws IOException {
-        // Nothing listens at the first URL of b.
+        // Member b does not listen on its first URL, so its peer has to try the second.
         String cluster = "--initial-cluster=a=%s,a=%s,b=%s,b=%s".formatted(url("a1"), url("a2"), url("b0"), url("b2"));
         JoinInfo first;
         try (Server a = start("a", cluster, "--initial-cluster-token=first");

@@ -6,7 +6,7 @@ import io.fairlead.server.StartException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** A start that fails for what Java could not link says which of two very different things that was. */
+/** Tests that a linkage error at startup distinguishes a missing JAR from a native library that cannot be loaded. */
 class StartupResourcesTest {
     private static StartException after(Throwable failure) {
         return new StartupResources().abort(failure, Path.of("data"));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a systemd unit of {@code Type=notify} waits for. */
+/** Tests the readiness notification for systemd units of {@code Type=notify}. */
 @EnabledOnOs(OS.LINUX)
 class SystemdNotifierTest {
     @ParameterizedTest

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The syntax of durations, and the values that each method allows. */
+/** Tests the duration syntax, and the range of values that each parse method accepts. */
 class DurationsTest {
     @ParameterizedTest
     @CsvSource({

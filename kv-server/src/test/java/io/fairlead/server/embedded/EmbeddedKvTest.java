@@ -22,7 +22,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster comes and goes within a program that goes on. */
+/** Tests starting and stopping an embedded cluster inside a running JVM. */
 class EmbeddedKvTest {
     @TempDir
     Path directory;
@@ -37,7 +37,7 @@ class EmbeddedKvTest {
 
     @Test
     void nothing_is_left_behind() throws Exception {
-        EmbeddedKv.start().close(); // What a JVM keeps once it has been used.
+        EmbeddedKv.start().close(); // Starts the shared threads that stay for the life of the JVM.
         Set<Thread> threads = threads();
         Path data;
 

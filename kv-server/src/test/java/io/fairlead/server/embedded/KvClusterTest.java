@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a program sees of a cluster in its own JVM when members fail. */
+/** Tests an embedded cluster whose members are killed, paused or partitioned. */
 @KvCluster(members = 3)
 class KvClusterTest {
     private static final ByteSequence KEY = bytes("greeting");
@@ -80,7 +80,7 @@ class KvClusterTest {
 
         EmbeddedMember next = awaitLeader(kv, others(kv, former));
         former.resume();
-        Awaitility.await("it follows")
+        Awaitility.await("the resumed member knows the leader")
                 .atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> former.leader() == next.id() || former.leader() == former.id());
@@ -105,7 +105,7 @@ class KvClusterTest {
         put("before");
         kv.members().get(0).kill();
         kv.members().get(1).stop();
-        Awaitility.await("nobody leads")
+        Awaitility.await("there is no leader")
                 .atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> kv.leader().isEmpty());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** A program uses the store of the member that it runs in. */
+/** Tests in-process access to the store of an embedded member. */
 @KvCluster
 class LocalKvTest {
     private static final ValueCodec<Integer> NUMBER = ValueCodec.of(

@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The hostile variants of one gRPC method. An empty token means no credentials. */
+/** Builds oversized, malformed and unfinished requests for one gRPC method. An empty token means no credentials. */
 record GrpcRequests(String method, String token) {
     private static final int DATA = 0;
     private static final int HEADERS = 1;
@@ -40,13 +40,15 @@ record GrpcRequests(String method, String token) {
     private static final int CONTINUATION = 9;
     private static final int END_HEADERS = 4;
 
-    /** Opens both flow-control windows fully, so that only the socket holds the member back. */
+    /**
+     * An HTTP/2 preface that opens both flow-control windows fully, so that only TCP backpressure limits the responses.
+     */
     private static final byte[] PREFACE = join(
             ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
             frame(SETTINGS, 0, 0, join(new byte[] {0, 4}, int32(1 << 30))),
             frame(WINDOW_UPDATE, 0, 0, int32(1 << 30)));
 
-    /** Complete messages, by name. */
+    /** Oversized, deeply nested and highly compressed messages, keyed by description. */
     static final Map<String, byte[]> MESSAGES = messages();
 
     private static Map<String, byte[]> messages() {
@@ -65,7 +67,9 @@ record GrpcRequests(String method, String token) {
         return messages;
     }
 
-    /** Opens a channel that declares messages as gzip on request, but leaves them unchanged. */
+    /**
+     * Opens a channel whose gzip compressor does nothing, so that tests can send payloads that are already compressed.
+     */
     static ManagedChannel channel(int port) {
         CompressorRegistry compressors = CompressorRegistry.newEmptyInstance();
         compressors.register(new Compressor() {
@@ -130,7 +134,7 @@ record GrpcRequests(String method, String token) {
         return status;
     }
 
-    /** Unfinished messages, frames and header blocks. */
+    /** Returns requests that stop in the middle of a message, a frame or a header block. */
     List<byte[]> unfinished() {
         byte[] start = join(PREFACE, frame(HEADERS, END_HEADERS, 1, headers()));
         byte[] data = frame(DATA, 0, 1, filler(16_000));
@@ -141,14 +145,14 @@ record GrpcRequests(String method, String token) {
                 join(PREFACE, frame(HEADERS, 0, 1, headers())));
     }
 
-    /** Unfinished header blocks below and above the limit. */
+    /** Returns unfinished header blocks, one below and one above the size limit. */
     List<byte[]> endlessHeaders() {
         byte[] openHeaders = join(PREFACE, frame(HEADERS, 0, 1, headers()));
         byte[] continuation = frame(CONTINUATION, 0, 1, repeat(header("x-filler", "a".repeat(120)), 120));
         return List.of(join(openHeaders, repeat(continuation, 100)), join(openHeaders, repeat(continuation, 200)));
     }
 
-    /** Four concurrent calls with the same message. */
+    /** Returns four concurrent calls with the same message, for a client that never reads the responses. */
     byte[] unread(byte[] message, boolean endsStream) {
         byte[] calls = PREFACE;
         for (int stream = 1; stream < 8; stream += 2) {

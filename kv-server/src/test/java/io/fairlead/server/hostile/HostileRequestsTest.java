@@ -33,15 +33,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No request ends a member with a 256 MB heap, or keeps it from serving others. */
+/** Tests that no request crashes a member with a 256 MB heap, or stops it from serving other clients. */
 @Tag("extended")
 @Tag("alone")
 class HostileRequestsTest {
-    /** Root could disable authentication or change the membership with these, so they get no credentials. */
+    /**
+     * Operations that are sent only without credentials, because as root they could disable authentication or change
+     * the membership.
+     */
     private static final Pattern ANONYMOUS_ONLY = Pattern.compile(
             ".*/(AuthDisable|Member(Add|Remove|Update|Promote))|(POST|PUT|DELETE) /(v2|cluster/v1)/members.*");
 
-    /** These wait for an event by design, so silence is a valid outcome. */
+    /** Operations that block until an event occurs, so getting no response is not a failure. */
     private static final Pattern WAITING = Pattern.compile("(?i).*/(watch|lock|campaign|observe)");
 
     /** etcd returns the ordinary errors of locks and elections as UNKNOWN, which its gateway turns into status 500. */
@@ -126,7 +129,7 @@ class HostileRequestsTest {
             softly.assertThat(client.failures).as("well-behaved requests").isEmpty();
             client.slowestMillisByPhase.forEach(
                     (phase, millis) -> softly.assertThat(millis).as(phase).isLessThan(1000));
-            // The log also shows the failures of requests whose responses nobody read.
+            // Check the log too, because it is the only evidence of failures whose responses were never read.
             softly.assertThat(Files.readAllLines(cluster.logFile(0)).stream()
                             .filter(Pattern.compile("internal error|unexpectedly|Unhandled|MemoryError|StackOverflow")
                                     .asPredicate())
@@ -232,12 +235,15 @@ class HostileRequestsTest {
         String text = String.valueOf(status.getDescription());
         return text.contains("internal error")
                 || (status.getCode() == Status.Code.INTERNAL
-                        && !text.startsWith("grpc: failed to unmarshal")) // as grpc-go
+                        && !text.startsWith("grpc: failed to unmarshal")) // grpc-go also returns INTERNAL here.
                 || (status.getCode() == Status.Code.UNKNOWN
                         && !UNKNOWN_IN_ETCD.matcher(method.method()).matches());
     }
 
-    /** The gateway also uses status 500 for some of etcd's ordinary errors, so its body is needed. */
+    /**
+     * Returns whether enough of a response has arrived to classify it. Status 500 needs the body, because the gateway
+     * also uses it for ordinary etcd errors.
+     */
     private static boolean showsOutcome(String response) {
         return response.contains("\r\n\r\n")
                 && !(response.startsWith("HTTP/1.1 500") && response.endsWith("\r\n\r\n") && !response.contains("}"));
@@ -300,13 +306,14 @@ class HostileRequestsTest {
         for (GrpcRequests method : methods) {
             abandon(port, method.unfinished());
         }
-        // Headers are read before the method is known, so one method stands for all.
+        // Headers are parsed before the method is known, so testing one method is enough.
         for (int i = 0; i < 20; i++) {
             abandon(port, methods.get(0).endlessHeaders());
         }
         for (ZooKeeperRequests operation : operations) {
             abandon(zooKeeperPort, operation.unfinished());
-            // DNS has no table of operations. This announces a query of the maximum size.
+            // Send an unfinished DNS query of the maximum size here, because DNS has no list of operations to loop
+            // over.
             abandon(dnsPort, List.of(join(new byte[] {-1, -1}, Payloads.filler(60_000))));
         }
     }
@@ -335,7 +342,10 @@ class HostileRequestsTest {
         }
     }
 
-    /** Fills the whole window with the largest responses, which together are several times the heap. */
+    /**
+     * Requests the largest responses on as many connections as the test keeps open, and reads none. Together they are
+     * several times the heap size.
+     */
     private void sendUnreadLarge() throws IOException {
         List<byte[]> requests = List.of(
                 new HttpRequests("GET", "/v1/kv/{key*}", token).unread(""),
@@ -354,7 +364,10 @@ class HostileRequestsTest {
         }
     }
 
-    /** 300 sessions begin to read at once and take no replies, while one more session waits for each of its own. */
+    /**
+     * Sends a burst of reads from 300 sessions that ignore the replies, and checks that another session still gets
+     * prompt replies.
+     */
     private void sendZooKeeperBurst() throws IOException {
         ZooKeeperRequests getData = new ZooKeeperRequests(OpCode.getData, true);
         List<RawConnection> sessions = new ArrayList<>();
@@ -387,7 +400,7 @@ class HostileRequestsTest {
         }
     }
 
-    /** All methods share the framing, so one of each kind stands for the others. */
+    /** Sends hostile WebSocket frames. All methods share the framing code, so one method of each kind is enough. */
     private void sendWebSocket() throws IOException {
         List<WebSocketRequests> calls = new ArrayList<>();
         for (String path : List.of("/v3/kv/range", "/v3/watch", "/v3/lease/keepalive")) {
@@ -420,7 +433,10 @@ class HostileRequestsTest {
         return connection;
     }
 
-    /** An occasional round trip keeps the window from closing connections before the member has seen them. */
+    /**
+     * Sends each request on a new connection that is never read. An occasional round trip lets the member catch up
+     * before the oldest connections are closed.
+     */
     private void abandon(int target, List<byte[]> requests) throws IOException {
         for (byte[] request : requests) {
             abandoned.add(target, request);

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The hostile variants of one HTTP route. An empty token means no credentials. */
+/** Builds oversized, malformed and unfinished requests for one HTTP route. An empty token means no credentials. */
 record HttpRequests(String method, String template, String token) {
     private static final String JSON = "Content-Type: application/json\r\n";
     private static final String CHUNKED = JSON + "Transfer-Encoding: chunked\r\n";
@@ -22,7 +22,7 @@ record HttpRequests(String method, String template, String token) {
     private static final byte[] DEEP_YAML = ascii("- ".repeat(8000) + "a");
     private static final byte[] DEEP_XML = ascii("<a>".repeat(2200) + "</a>".repeat(2200));
 
-    /** Requests that the member can answer or refuse at once, by name. */
+    /** Returns requests that the member can serve or reject without more input, keyed by description. */
     Map<String, byte[]> complete() {
         String gzip = JSON + "Content-Encoding: gzip\r\n";
         Map<String, byte[]> requests = new LinkedHashMap<>();
@@ -51,7 +51,7 @@ record HttpRequests(String method, String template, String token) {
                 ascii(firstLines("") + "X-Filler: " + "a".repeat(60_000)));
     }
 
-    /** Pipelined valid requests. */
+    /** Returns four pipelined valid requests. */
     byte[] unread(String body) {
         return repeat(request(JSON, ascii(body)), 4);
     }
@@ -68,7 +68,10 @@ record HttpRequests(String method, String template, String token) {
         return ascii(firstLines(query) + headers + "\r\n");
     }
 
-    /** Reads name the large objects. Writes name others, so that the large ones remain. */
+    /**
+     * Returns the request line and common headers. Reads target the large test objects; writes target other names, to
+     * leave those objects intact.
+     */
     private String firstLines(String query) {
         String name = method.equals("GET") ? "large" : "other";
         String path = template.replace("{version}", "1")

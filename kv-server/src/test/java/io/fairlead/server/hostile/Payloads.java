@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.GZIPOutputStream;
 
-/** The contents that all protocols share. */
+/** Builds the byte payloads that the hostile requests of all protocols use. */
 final class Payloads {
     static final int MEGABYTE = 1_000_000;
 
-    /** Just below the request limit once inflated. */
+    /** A gzip payload that decompresses to just below the request size limit. */
     static final byte[] GZIP_2_MB = gzip(2);
 
     static final byte[] GZIP_100_MB = gzip(100);

@@ -17,7 +17,8 @@ final class RawConnection implements AutoCloseable {
     private final SocketChannel channel = SocketChannel.open();
 
     RawConnection(int port) throws IOException {
-        // Small buffers leave unread responses with the member, and a reset frees the local port at once.
+        // A small receive buffer forces the member to hold unread responses. SO_LINGER=0 frees the local port
+        // immediately on close.
         channel.setOption(StandardSocketOptions.SO_RCVBUF, 16 << 10);
         channel.setOption(StandardSocketOptions.SO_LINGER, 0);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -37,7 +38,7 @@ final class RawConnection implements AutoCloseable {
         } while (offset < bytes.length && await(SelectionKey.OP_WRITE, patience));
     }
 
-    /** Reads until the text is complete or the connection ends. Returns null if the member stays silent instead. */
+    /** Reads until {@code isComplete} accepts the text or the connection ends. Returns null on a timeout. */
     String read(Predicate<String> isComplete, Duration patience) throws IOException {
         StringBuilder text = new StringBuilder();
         ByteBuffer buffer = ByteBuffer.allocate(16 << 10);

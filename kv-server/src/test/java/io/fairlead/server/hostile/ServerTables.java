@@ -14,7 +14,10 @@ import java.util.TreeMap;
 record ServerTables(List<HttpRequests> routes, List<Rpc> rpcs, Map<String, String> gateway, List<Integer> opCodes) {
     private static final String ADAPTERS = "io.fairlead.server.adapter.";
 
-    /** Reads the tables of a member with these options. Two of them are private to their packages. */
+    /**
+     * Starts a member with these options and lists its operations. The gateway routes and ZooKeeper op codes are
+     * package-private, so they are read by reflection.
+     */
     static ServerTables read(String... options) throws IOException, ReflectiveOperationException {
         Method all = Class.forName(ADAPTERS + "etcd.gateway.GatewayRoutes").getDeclaredMethod("all");
         all.setAccessible(true);

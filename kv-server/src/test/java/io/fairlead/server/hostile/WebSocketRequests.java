@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
-/** The hostile variants of a WebSocket call of the JSON gateway. An empty token means no credentials. */
+/** Builds oversized and unfinished WebSocket messages for the JSON gateway. An empty token means no credentials. */
 record WebSocketRequests(String path, String token) {
     private static final int CONTINUATION = 0;
     private static final int TEXT = 1;
@@ -21,7 +21,7 @@ record WebSocketRequests(String path, String token) {
     private static final byte[] START = frame(TEXT, "{\"key\":\"");
     private static final byte[] MORE = frame(CONTINUATION, "a".repeat(60_000));
 
-    /** Frames that the member can refuse at once, by name. */
+    /** Frames that the member can reject without more input, keyed by description. */
     static final Map<String, byte[]> COMPLETE = Map.of(
             "oversized frame", join(new byte[] {(byte) (FINAL | TEXT), -1}, int32(0), int32(100 * MEGABYTE), int32(0)),
             "oversized message", join(START, repeat(MORE, 60)),

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Puts and gets a small value over HTTP and gRPC every 50 ms on its own thread, and records how that goes. */
+/** Puts and gets a small value over HTTP and gRPC every 50 ms on its own thread, and records latencies and failures. */
 final class WellBehavedClient {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -76,7 +76,10 @@ final class WellBehavedClient {
         return status.isOk() ? "" : status.getCode() + " " + status.getDescription();
     }
 
-    /** Runs a request, which returns its error or an empty text. */
+    /**
+     * Runs a request and records its latency and any error. The supplier returns an error message, or an empty string
+     * on success.
+     */
     private void measure(String name, Supplier<String> request) {
         String during = phase;
         long start = System.nanoTime();

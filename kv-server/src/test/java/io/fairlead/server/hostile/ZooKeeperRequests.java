@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.ZooDefs.OpCode;
 
-/** The hostile variants of one ZooKeeper operation. Each opens its own session. */
+/**
+ * Builds oversized, malformed and unfinished requests for one ZooKeeper operation. Each request opens its own session.
+ */
 record ZooKeeperRequests(int code, boolean isRoot) {
-    /** The size of the replies to {@link #start} for root. */
+    /** The total size of the replies to the connect and authentication requests. */
     static final int START_REPLY_BYTES = 60;
 
     private static final byte[] CONNECT = sized(new byte[12], int32(10_000), new byte[8], sized(new byte[16]));
@@ -26,7 +28,7 @@ record ZooKeeperRequests(int code, boolean isRoot) {
     /** The ACL and flags that end a create request. Other operations ignore them or read them as a version. */
     private static final byte[] OPEN_ACL = join(int32(1), int32(31), string("world"), string("anyone"), int32(0));
 
-    /** Conversations after which the member closes the connection, by name. */
+    /** Returns request sequences after which the member closes the connection, keyed by description. */
     Map<String, byte[]> complete() {
         byte[] nestedMulti = join(int32(OpCode.multi), new byte[1], int32(-1));
         Map<String, byte[]> requests = new LinkedHashMap<>();
@@ -46,7 +48,7 @@ record ZooKeeperRequests(int code, boolean isRoot) {
                 join(start(), int32(1000), int32(1), int32(code)));
     }
 
-    /** Pipelined requests for the large znode. Their version, if they have one, does not match. */
+    /** Returns pipelined requests for the large znode. Writes carry a wrong version, so that they do not change it. */
     byte[] unread() {
         byte[] rest = code == OpCode.setData ? join(int32(0), int32(7)) : int32(7);
         return join(start(), repeat(sized(int32(1), int32(code), string("/large"), rest), 30));

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A log set up by a copy of the example file is the log that a member has without one. */
+/** Tests that the example Logback file is equivalent to the built-in logging configuration. */
 class MemberLogTest {
     private final LoggerContext built = new LoggerContext();
     private final LoggerContext read = new LoggerContext();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Lines of the log are read by people who know members by their names. */
+/** Tests that member and group IDs in log lines are annotated with their names. */
 class NamesTest {
     private static final long MEMBER = 0xfd422379fda50e48L;
 

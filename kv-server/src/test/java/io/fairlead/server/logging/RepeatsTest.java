@@ -11,7 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What happens ten times a second is not said ten times a second. */
+/** Tests the suppression of repeated log messages. */
 class RepeatsTest {
     private final LoggerContext context = new LoggerContext();
     private final Logger logger = context.getLogger("test");

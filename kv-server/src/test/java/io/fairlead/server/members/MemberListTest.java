@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberListTest {
-    /** Without a quorum nothing is published, so the member stays in the state that it has just after its start. */
+    /** The cluster has no quorum, so the member cannot publish its name and URLs through the log. */
     @Test
     void a_member_lists_its_own_name_and_client_urls_before_it_has_published_them() throws IOException {
         String peer = "http://127.0.0.1:" + FreePort.next();

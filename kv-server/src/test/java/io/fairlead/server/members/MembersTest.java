@@ -26,13 +26,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members come and go as they do with etcd: added over the API, started afterwards, removed for good. */
+/** Tests adding, removing and replacing members through etcd's cluster API. */
 @Tag("extended")
 class MembersTest {
     @TempDir
     private Path directory;
 
-    /** Writes one number after the other, as a client that tries again, until it is closed. */
+    /** Writes consecutive numbers in the background, with retries, until it is closed. */
     private static final class Counter implements AutoCloseable {
         private final Client client;
         private final AtomicBoolean ends = new AtomicBoolean();
@@ -53,7 +53,7 @@ class MembersTest {
                     acknowledged.set(next);
                     next++;
                 } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-                    // Putting the same again does no harm.
+                    // The put is idempotent, so the loop simply retries it.
                 } catch (InterruptedException e) {
                     return;
                 }
@@ -187,12 +187,15 @@ class MembersTest {
         }
     }
 
-    /** They are remembered with the address that another one has now, who would refuse each of their members' calls. */
+    /**
+     * A replaced member's address now belongs to its replacement, which would reject connections meant for the old ID.
+     */
     @Test
     void nobody_looks_for_those_that_were_replaced() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();
-            for (int times = 0; times < 2; times++) { // the first one is where it was said to be from the beginning
+            // Replace twice, to remove both an initial member and one that was added later.
+            for (int times = 0; times < 2; times++) {
                 replace(cluster, 2);
             }
 
@@ -206,7 +209,7 @@ class MembersTest {
         }
     }
 
-    /** Its id is not the one that its options make, and the log that would say who it is cannot be read. */
+    /** The member's ID cannot be derived from its options, and the log that records the ID is unreadable. */
     @Test
     void one_that_was_added_later_is_refilled_when_its_log_is_damaged() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Machines get new addresses; the members on them are who they were, with all that they have. */
+/** Tests that members keep their identity and data when their addresses change. */
 @Timeout(240)
 @Tag("extended")
 class MovedMembersTest {
@@ -59,7 +59,7 @@ class MovedMembersTest {
             cluster.kill(0);
             cluster.move(0);
             cluster.start(0);
-            cluster.kill(1); // Now nothing goes on without the one that has moved.
+            cluster.kill(1); // The quorum now requires the member whose address changed.
             cluster.awaitServing(0);
             cluster.awaitServing(2);
             put(cluster, 2, "b");
@@ -76,9 +76,9 @@ class MovedMembersTest {
         }
     }
 
-    /** As pods and containers do that come back. */
+    /** A restarted pod or container keeps its host name but gets a new IP address. */
     @Test
-    @EnabledOnOs(OS.LINUX) // Other systems have one loopback address.
+    @EnabledOnOs(OS.LINUX) // Other operating systems have only one loopback address by default.
     void the_others_find_one_whose_name_leads_elsewhere() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.useNames();
@@ -87,7 +87,7 @@ class MovedMembersTest {
             cluster.kill(0);
             cluster.readdress(0, "127.0.0.2");
             cluster.start(0);
-            cluster.kill(1); // Now nothing goes on without the one that has moved.
+            cluster.kill(1); // The quorum now requires the member whose address changed.
             cluster.awaitServing(0);
             cluster.awaitServing(2);
 

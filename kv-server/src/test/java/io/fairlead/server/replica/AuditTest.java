@@ -31,7 +31,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is written down of what clients do. */
+/** Tests which client requests the audit log records, and with which fields. */
 class AuditTest {
     private static final String SECRET = "pa55word";
 
@@ -120,7 +120,7 @@ class AuditTest {
                         "etcdserverpb.Watch/Watch [\"watch a\"] etcdserver: user name is empty");
     }
 
-    /** What it takes until users are asked who they are. */
+    /** The requests that create the root user and enable authentication, in order. */
     private enum ChangeOfRoot {
         ADD(
                 "UserAdd",

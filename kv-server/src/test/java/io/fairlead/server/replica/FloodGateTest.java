@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** A log on virtual time that applies 20,000 writes a second, each no sooner than a round trip after it was proposed. */
+/**
+ * Tests write throttling in virtual time. The simulated log applies 20,000 writes per second, each at least one round
+ * trip after it was proposed.
+ */
 class FloodGateTest {
     private static final long MILLISECOND = 1_000_000;
     private static final long SERVICE_NANOS = 50_000;
@@ -23,7 +26,7 @@ class FloodGateTest {
 
     private record Proposed(Ticket ticket, long at, Runnable answered) {}
 
-    /** Sends a write whenever one is answered. */
+    /** A simulated client that sends a new write whenever one completes. */
     private final class Client {
         private final Lane lane = new Lane();
         private long sent;

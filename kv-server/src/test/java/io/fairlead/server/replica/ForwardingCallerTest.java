@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Finds the methods by reflection, so it fails when {@link Caller} gains one that is not forwarded. */
+/**
+ * Tests that every method of {@link Caller} is forwarded. Reflection finds the methods, so new ones are covered
+ * automatically.
+ */
 class ForwardingCallerTest {
     static Stream<Method> methods() {
         return Stream.of(Caller.class.getMethods()).filter(method -> !Modifier.isStatic(method.getModifiers()));
@@ -45,7 +48,7 @@ class ForwardingCallerTest {
         assertThat(calls).containsExactly(method);
     }
 
-    /** A value that differs from the defaults in {@link Caller}, for the types that it uses. */
+    /** Returns a sample value of a type that differs from what the default methods of {@link Caller} return. */
     private static @Nullable Object sample(Class<?> type) {
         if (type == String.class) {
             return "text";

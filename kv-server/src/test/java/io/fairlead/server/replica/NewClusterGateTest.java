@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests that arrive before a new cluster has raised its feature level. */
+/** Tests requests that arrive before a new cluster has raised its feature level. */
 @Timeout(120)
 class NewClusterGateTest {
     @TempDir

@@ -16,10 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Requests and watchers within their limits. */
+/** Tests the request rate limits and watch limits of users and key prefixes. */
 class RequestLimiterTest {
     private final Limits limits = new Limits();
-    private long now = Long.MAX_VALUE - 5; // The clock may pass the largest number.
+    private long now = Long.MAX_VALUE - 5; // Starts near the maximum to test clock overflow.
     private final RequestLimiter limiter = new RequestLimiter(() -> limits, () -> now);
 
     private void limit(String of, String text) {

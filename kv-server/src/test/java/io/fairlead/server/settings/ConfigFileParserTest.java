@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Configuration files as people write them, and as their editors save them. */
+/** Tests parsing of hand-written YAML configuration files, with various encodings and line endings. */
 class ConfigFileParserTest {
     @TempDir
     Path directory;

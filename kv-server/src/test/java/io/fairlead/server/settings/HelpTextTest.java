@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The help text, the flag reference, and the lookup of option names. */
+/** Tests the help text, the flag reference, and the lookup of option names. */
 class HelpTextTest {
     private static final Path PAGE = Path.of("../docs/reference/flags.md");
 
-    /** If this fails, copy the tables that it prints into the page. */
+    /** If this test fails, copy the tables from the failure message into {@code docs/reference/flags.md}. */
     @Test
     void the_flag_reference_contains_the_generated_tables() throws IOException {
         assertThat(Files.readString(PAGE)).contains(HelpText.tables());

@@ -21,14 +21,14 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 
-/** An authority, and what it signs, as PEM files in a directory. */
+/** A test certificate authority (CA) that writes certificates and keys as PEM files to a directory. */
 public final class Certificates {
     private static final char[] NO_PASSWORD = {};
 
     private final Path directory;
     private final X509Bundle authority;
 
-    /** A new authority, which has a file {@code NAME.crt}. */
+    /** Creates a CA and writes its certificate to {@code NAME.crt}. */
     public Certificates(Path directory, String name) throws Exception {
         this.directory = directory;
         this.authority = builder(name).setIsCertificateAuthority(true).buildSelfSigned();
@@ -39,12 +39,12 @@ public final class Certificates {
         return new CertificateBuilder().ecp256().subject("CN=" + name);
     }
 
-    /** Signs a certificate for this machine, and writes {@code NAME.crt} and {@code NAME.key}. */
+    /** Signs a certificate for localhost, and writes {@code NAME.crt} and {@code NAME.key}. */
     public X509Bundle sign(String name) throws Exception {
         return sign(name, some -> some.addSanDnsName("localhost").addSanIpAddress("127.0.0.1"));
     }
 
-    /** Signs a certificate with more to it. */
+    /** Signs a customized certificate, and writes {@code NAME.crt} and {@code NAME.key}. */
     public X509Bundle sign(String name, UnaryOperator<CertificateBuilder> more) throws Exception {
         X509Bundle signed = more.apply(builder(name)).buildIssuedBy(authority);
         Files.writeString(crt(name), signed.getCertificatePEM());
@@ -52,7 +52,7 @@ public final class Certificates {
         return signed;
     }
 
-    /** Writes {@code revoked.crl} with these certificates in it, in DER. */
+    /** Writes a DER-encoded revocation list of these certificates to {@code revoked.crl}. */
     public Path revoke(X509Bundle... some) throws Exception {
         Date now = Date.from(Instant.now().minus(1, ChronoUnit.HOURS));
         JcaX509v2CRLBuilder list =
@@ -66,17 +66,17 @@ public final class Certificates {
         return Files.write(directory.resolve("revoked.crl"), encoded);
     }
 
-    /** The certificate of that name. */
+    /** Returns the path of the named certificate file. */
     public Path crt(String name) {
         return directory.resolve(name + ".crt");
     }
 
-    /** The key of that name. */
+    /** Returns the path of the named private key file. */
     public Path key(String name) {
         return directory.resolve(name + ".key");
     }
 
-    /** As OpenSSL writes it: keys of RSA and elliptic curves in their older forms, each of its own. */
+    /** Encodes an object as PEM. RSA and elliptic curve keys use OpenSSL's traditional formats instead of PKCS#8. */
     static String openssl(Object what) {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
@@ -91,12 +91,12 @@ public final class Certificates {
         return text.toString();
     }
 
-    /** What a client connects with who trusts this authority, and has no certificate. */
+    /** Returns a client TLS context that trusts this CA and presents no certificate. */
     public SSLContext client() throws Exception {
         return client(null);
     }
 
-    /** What a client connects with who has a certificate, if it is not null. */
+    /** Returns a client TLS context that trusts this CA and presents the given certificate, if it is not null. */
     public SSLContext client(@org.jspecify.annotations.Nullable X509Bundle own) throws Exception {
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
         KeyStore empty = KeyStore.getInstance("PKCS12");

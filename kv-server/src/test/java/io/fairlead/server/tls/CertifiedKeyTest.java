@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Certificates and keys as people have them in files, and what is said of wrong ones. */
+/** Tests reading certificate and key files, and the error messages for invalid ones. */
 class CertifiedKeyTest {
     @TempDir
     Path directory;
@@ -62,7 +62,10 @@ class CertifiedKeyTest {
         assertThat(read(certificates.crt("other"), older).chain()).containsExactly(other.getCertificate());
     }
 
-    /** OpenSSL names the curve in the key, which Java does not. */
+    /**
+     * Prepares a key for OpenSSL's traditional format, in which an elliptic curve key names its curve. Java's encoding
+     * omits the name there.
+     */
     private static Object inOlderForm(PrivateKey key) throws IOException {
         if (!(key instanceof ECPrivateKey curved)) {
             return key;

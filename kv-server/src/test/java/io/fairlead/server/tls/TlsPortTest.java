@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Who gets a connection and who does not, with certificates that change, on real sockets. */
+/** Tests certificate validation and reloading on real TLS sockets. */
 class TlsPortTest {
     private static final int PATIENCE_MILLIS = 30_000;
 
@@ -109,7 +109,7 @@ class TlsPortTest {
                 false);
     }
 
-    /** Says back what it hears. */
+    /** Starts a TLS echo server and returns its port. */
     private int serve(TlsRules rules) {
         return serve(rules, Encryption.DEFAULTS);
     }
@@ -174,7 +174,8 @@ class TlsPortTest {
     void clients_need_a_certificate_of_the_authority_where_one_is_asked_for() throws Exception {
         int port = serve(rules(true, List.of(), List.of(), ""));
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
-        X509Bundle stranger = new Certificates(elsewhere, "authority").sign("stranger"); // of another one by that name
+        // Signed by a different CA with the same name.
+        X509Bundle stranger = new Certificates(elsewhere, "authority").sign("stranger");
 
         assertServed(port, certificates.client(certificates.sign("alice")));
 
@@ -205,7 +206,8 @@ class TlsPortTest {
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void a_revoked_certificate_does_not_count_from_the_next_connection_on(String version) throws Exception {
         X509Bundle alice = certificates.sign("alice");
-        SSLContext client = certificates.client(alice); // which would go on with its old session if it could
+        // Reusing this context makes the client try TLS session resumption.
+        SSLContext client = certificates.client(alice);
         Path revoked = certificates.revoke();
         int port = serve(
                 rules(true, List.of(), List.of(), revoked.toString()),
@@ -267,7 +269,7 @@ class TlsPortTest {
                 "replace the file");
     }
 
-    /** Kubernetes has links to files below a link, and changes that one. */
+    /** Kubernetes updates a mounted secret by swapping a directory symlink that the file symlinks point through. */
     @Test
     void files_that_are_replaced_behind_a_link_count() throws Exception {
         Path old = Files.createDirectory(directory.resolve("old"));
@@ -357,7 +359,7 @@ class TlsPortTest {
         awaitSaid("the certificate 'CN=alice' for no host expired at ");
     }
 
-    /** Connects to this machine as a member would do that took it for a host of some name. */
+    /** Connects to the loopback port as a peer would, and verifies the server's certificate against {@code host}. */
     private Future<Channel> call(TlsRules rules, String host, int port) {
         SslContext context =
                 TlsPort.open(rules, Encryption.DEFAULTS, directory, List.of()).clientContext();

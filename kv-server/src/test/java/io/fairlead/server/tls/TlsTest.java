@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that speak TLS with clients and with each other. */
+/** Tests members that use TLS for client and peer connections. */
 class TlsTest {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -302,7 +302,7 @@ class TlsTest {
                         .anyMatch(("fairlead_watchers " + count + ".0")::equals));
     }
 
-    /** What is answered first to somebody who wants to watch. */
+    /** Creates a watch over a WebSocket and returns the first response. */
     private String firstWords(String url) throws Exception {
         CompletableFuture<String> first = new CompletableFuture<>();
         WebSocket socket = http(HttpClient.Version.HTTP_1_1)
@@ -369,7 +369,7 @@ class TlsTest {
             second.start(both, "--initial-cluster-state=existing", "--peer-auto-tls");
         }
 
-        Awaitility.await("the newcomer to have what the others have")
+        Awaitility.await("the new member catches up")
                 .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
                 .ignoreExceptions()
                 .until(() -> second.has("a"));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console, served by real members to a real browser. */
+/** Tests the web console in a real browser against real members. */
 @Tag("extended")
 class ConsoleTest {
     private static final Path NODE_CLIENTS = Path.of("target/clients").toAbsolutePath();
@@ -35,7 +35,7 @@ class ConsoleTest {
 
     private static final String DAILY_TASKS = "findCause drain publish releaseCanary copyDocuments findChanges";
 
-    /** A sentence in single quotes, which may have a quote with a backslash in it. */
+    /** Matches a translatable string, {@code t('...')}, which may contain escaped quotes. */
     private static final Pattern SENTENCE = Pattern.compile("\\bt\\('((?:[^'\\\\]|\\\\.)*)'");
 
     private static final Pattern IMPORT = Pattern.compile("(?m)^import .* from '([^']+)'");
@@ -106,7 +106,8 @@ class ConsoleTest {
                         browser,
                         "seeOverview editKeys addTeam " + DAILY_TASKS + " seeOnlyOwnData " + DAILY_TASKS
                                 + " stopLeader");
-                cluster.pause(first); // It accepts connections and never responds, which is worse than a crash.
+                // A paused member accepts connections and never responds, which is worse than a crash.
+                cluster.pause(first);
                 awaitTasks(browser, "loseMember stopFollower");
                 cluster.pause(second);
                 awaitTasks(browser, "loseQuorum usePhoneInChinese resumeFollower");
@@ -142,7 +143,7 @@ class ConsoleTest {
         }
     }
 
-    /** Waits for each of the next lines, so that each task has its own timeout. */
+    /** Waits until the browser script has reported each task, in order. Each task has its own timeout. */
     private void awaitTasks(ClientProgram browser, String tasks) {
         for (String task : tasks.split(" ", -1)) {
             int line = linesRead++;

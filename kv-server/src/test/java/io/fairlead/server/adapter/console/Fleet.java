@@ -106,7 +106,7 @@ final class Fleet implements AutoCloseable {
         };
     }
 
-    /** Ephemeral with a long timeout, because a persistent instance would be probed. */
+    /** Registers an ephemeral instance with a long timeout, because a persistent instance would be probed. */
     private void registerWithNacos(String service, int number, String host, String zone, String version) {
         String metadata =
                 "version=" + version + ",preserved.heart.beat.timeout=3600000,preserved.ip.delete.timeout=3600000";

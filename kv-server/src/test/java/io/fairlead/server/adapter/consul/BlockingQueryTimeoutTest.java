@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Writes that land between the timeout of a blocking query and its response. */
+/** Tests writes that are applied after a blocking query times out but before it responds. */
 @KvCluster
 @Timeout(60)
 class BlockingQueryTimeoutTest {

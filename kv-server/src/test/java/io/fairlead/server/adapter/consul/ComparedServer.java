@@ -22,8 +22,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * One side of the differential test. It fills the values that a server chooses, session IDs and indexes, into requests,
- * and takes them out of responses.
+ * One of the two servers in the differential test. Substitutes server-generated values (session IDs and indexes) into
+ * requests, and normalizes them in responses.
  */
 final class ComparedServer {
     private static final Pattern PLACEHOLDER = Pattern.compile("<(session|index) ([^>]*)>");
@@ -32,14 +32,17 @@ final class ComparedServer {
     private final Function<String, InetSocketAddress> addressForHost;
     private final List<String> sessions = new ArrayList<>();
 
-    /** By host and path. */
+    /** The last {@code X-Consul-Index} received for each host and path. */
     private final Map<String, Long> indexes = new HashMap<>();
 
     ComparedServer(Function<String, InetSocketAddress> addressForHost) {
         this.addressForHost = addressForHost;
     }
 
-    /** Returns the status, the headers that matter to clients, the body, and how the index moved since the same request. */
+    /**
+     * Sends a request and returns the normalized response: the status, relevant headers, the body, and whether the
+     * index changed since the last identical request.
+     */
     ObjectNode send(Request request) {
         String path = fill(request.path());
         String[] parts = exchange(request.host(), request.method(), path, fill(request.body()));
@@ -62,7 +65,7 @@ final class ComparedServer {
                 && response.path("status").asText().equals("200")) {
             sessions.add(parse(parts[1]).path("ID").asText());
         }
-        // Consul's agents prefix the errors of its servers.
+        // A Consul agent adds this prefix to errors that it forwards from a server.
         String text = parts[1].replace("rpc error making call: ", "");
         for (int i = 0; i < sessions.size(); i++) {
             text = text.replace(sessions.get(i), "session-" + i);
@@ -130,7 +133,10 @@ final class ComparedServer {
         }
     }
 
-    /** Returns the head and the body. Java 17's HTTP client cannot choose its local address. */
+    /**
+     * Sends an HTTP request and returns the response's headers and body. Uses a raw socket, because Java 17's HTTP
+     * client cannot choose its local address.
+     */
     private String[] exchange(String host, String method, String path, String body) {
         InetSocketAddress server = addressForHost.apply(host);
         try (Socket socket = new Socket(server.getAddress(), server.getPort(), InetAddress.getByName(host), 0)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What clients of Consul send, and what they need to be told. */
+/** Tests the basic service, key, session and transaction endpoints of the Consul API. */
 @KvCluster(options = "--registry-check-allow=127.0.0.0/8")
 @Timeout(120)
 class ConsulAdapterTest {
@@ -59,7 +59,7 @@ class ConsulAdapterTest {
                 .until(condition::getAsBoolean);
     }
 
-    // ------------------------------------------------------------------------------------------------ services
+    // Service registration and health checks
 
     @Test
     void a_service_passes_while_it_says_so_and_is_still_known_when_it_does_not() {
@@ -77,7 +77,7 @@ class ConsulAdapterTest {
         assertThat(entry.at("/Service/Meta/zone").asText()).isEqualTo("a");
         assertThat(entry.at("/Checks/1/Definition").isObject()).isTrue();
 
-        await("it has been silent for too long", () -> passing("orders").isEmpty());
+        await("the TTL check expires", () -> passing("orders").isEmpty());
         JsonNode silent = get("/v1/health/service/orders").get(0);
         assertThat(silent.at("/Checks/1/Status").asText()).isEqualTo("critical");
         assertThat(silent.at("/Checks/1/Output").asText()).startsWith("TTL expired");
@@ -133,11 +133,11 @@ class ConsulAdapterTest {
             register("{\"Name\":\"web\",\"Address\":\"127.0.0.1\",\"Port\":" + port
                     + ",\"Check\":{\"HTTP\":\"http://127.0.0.1:" + port + "/health\",\"Interval\":\"1s\"}}");
             assertThat(passing("web")).isEmpty();
-            await("it has answered", () -> passing("web").contains("web"));
+            await("the HTTP check passes", () -> passing("web").contains("web"));
 
             status.set(500);
 
-            await("it answers with an error", () -> passing("web").isEmpty());
+            await("the HTTP check fails", () -> passing("web").isEmpty());
         } finally {
             service.stop(0);
         }
@@ -172,7 +172,7 @@ class ConsulAdapterTest {
                 .isEqualTo(400);
     }
 
-    // ------------------------------------------------------------------------------------------------ waiting
+    // Blocking queries
 
     @Test
     void who_waits_for_a_service_hears_of_it_and_of_no_other() throws Exception {
@@ -211,7 +211,7 @@ class ConsulAdapterTest {
         assertThat(waits.get().status()).isEqualTo(404);
     }
 
-    // ------------------------------------------------------------------------------------------------ keys
+    // Keys, sessions and transactions
 
     private static String decoded(JsonNode key) {
         return new String(Base64.getDecoder().decode(key.path("Value").asText()), UTF_8);
@@ -297,7 +297,7 @@ class ConsulAdapterTest {
         http.send("PUT", "/v1/session/destroy/" + ann);
 
         assertThat(http.send("GET", "/v1/kv/resting").status())
-                .as("it went with him")
+                .as("the key is deleted with its session")
                 .isEqualTo(404);
         assertThat(http.send("PUT", "/v1/kv/resting?acquire=" + ben, "ben").body())
                 .isEqualTo("false");

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Calls of Consul's key and session API at one member. */
+/** A test client for Consul's key and session API on one member. */
 public record ConsulCalls(HttpTester http) {
     static ConsulCalls at(EmbeddedMember member) {
         return new ConsulCalls(AdapterSupport.http(member));
@@ -52,7 +52,7 @@ public record ConsulCalls(HttpTester http) {
         return http.send("PUT", "/v1/txn", "[" + String.join(",", steps) + "]");
     }
 
-    /** The keys below a prefix, as an etcd client sees them. */
+    /** Returns the keys with a prefix, read through the etcd API. */
     JsonNode stored(String prefix) {
         String end = prefix.substring(0, prefix.length() - 1) + (char) (prefix.charAt(prefix.length() - 1) + 1);
         String range = "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64(prefix), base64(end));

@@ -37,7 +37,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Consul's own clients for the JVM, unmodified, while a leader dies. */
+/** Tests unmodified Consul clients for the JVM, including during a leader failure. */
 @KvCluster(members = 3)
 @Timeout(180)
 class ConsulClientsTest {
@@ -88,7 +88,7 @@ class ConsulClientsTest {
 
         AdapterSupport.killLeaderOtherThan(kv, member);
 
-        Awaitility.await("the others go on")
+        Awaitility.await("the remaining members serve requests")
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() -> addresses(client, "orders").equals(List.of("10.0.0.1:8080")));
@@ -136,7 +136,7 @@ class ConsulClientsTest {
                     .setCheckOptions(new CheckOptions().setTtl("60s"))));
             get(client.passCheck("service:carts-1"));
 
-            Awaitility.await("the watch has told of it")
+            Awaitility.await("the watch reports the instance")
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> List.of("carts-1").equals(seen.poll()));
             assertThat(get(client.healthServiceNodes("carts", true)).getList()).hasSize(1);

@@ -65,7 +65,10 @@ class ConsulDifferentialTest {
         assertThat(String.join("\n", findings.values())).isEmpty();
     }
 
-    /** Each host keeps one service, because Fairlead knows a host without an agent only by its services. */
+    /**
+     * Registers a permanent service on each host and waits until all are listed. Fairlead has no agents, so it only
+     * knows hosts that have a service.
+     */
     private static void awaitHosts(ComparedServer server) {
         Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {
             HOSTS.forEach(
@@ -112,7 +115,7 @@ class ConsulDifferentialTest {
                     && !request.method().equals("GET")
                     && statusLine(expected).startsWith("200")
                             != statusLine(actual).startsWith("200")) {
-                return; // The two now have different data, so further mismatches would say nothing.
+                return; // The servers now have different data, so further comparisons are meaningless.
             }
             if (mustRise && !actual.path("index").asText().equals("higher")) {
                 findings.putIfAbsent(line, context + "\n    the result changed, but its index did not rise");

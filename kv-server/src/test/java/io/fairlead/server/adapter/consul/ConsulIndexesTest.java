@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/** The index and the other headers of queries, on every member. */
+/** Tests that {@code X-Consul-Index} and the other query headers are correct on every member. */
 @Tag("extended")
 @KvCluster(members = 2)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -107,7 +107,7 @@ class ConsulIndexesTest {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE) // It stops a member.
+    @Order(Integer.MAX_VALUE) // Runs last, because it stops a member.
     void a_stale_read_reports_the_loss_of_the_leader() {
         one.put("stale", "v");
         assertThat(one.get("stale?stale").headers().firstValue("X-Consul-KnownLeader"))

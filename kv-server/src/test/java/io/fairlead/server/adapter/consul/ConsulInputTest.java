@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Input that would change the result in Consul either works or is refused. */
+/** Tests that input which affects the result in Consul is either supported or rejected, never ignored. */
 @KvCluster(options = "--consul-datacenter=East")
 @Timeout(60)
 class ConsulInputTest {

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Large lists, a full memory budget and malformed records. */
+/** Tests the Consul API with large lists, an exhausted memory budget and malformed records. */
 @KvCluster
 @Timeout(120)
 class ConsulLimitsTest {

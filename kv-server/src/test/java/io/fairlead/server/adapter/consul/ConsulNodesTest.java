@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nodes in the agent, catalog, health and transaction endpoints. The test acts as a proxy for several hosts. */
+/**
+ * Tests Consul nodes in the agent, catalog, health and transaction endpoints. The test acts as a proxy to simulate
+ * several hosts.
+ */
 @Tag("extended")
 @KvCluster(options = "--trusted-proxies=127.0.0.1,10.9.0.0/16")
 @Timeout(60)

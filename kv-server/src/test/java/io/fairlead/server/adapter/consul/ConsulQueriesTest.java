@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Hashes, patterns, several checks, and moving in. */
+/** Tests hash-based blocking queries, filters, services with several checks, and key import in the Consul API. */
 @KvCluster(options = "--registry-check-allow=127.0.0.0/8")
 @Timeout(180)
 class ConsulQueriesTest {
@@ -67,7 +67,7 @@ class ConsulQueriesTest {
                 .isEqualTo(400);
     }
 
-    /** As Kratos registers one for HTTP and one for gRPC. */
+    /** The Kratos framework needs this: it registers one check for HTTP and one for gRPC. */
     @Test
     void all_checks_of_a_service_are_run() throws IOException {
         try (ServerSocket first = new ServerSocket(0, 500, InetAddress.getLoopbackAddress())) {

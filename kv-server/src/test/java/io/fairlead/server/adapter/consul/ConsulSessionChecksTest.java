@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Sessions end with their checks and their node. */
+/** Tests that a Consul session ends when one of its checks fails or its node is removed. */
 @KvCluster
 @Timeout(60)
 class ConsulSessionChecksTest {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two teams, a read-only user and an anonymous caller share the Consul API and the etcd v2 API. */
+/** Tests permissions in the Consul and etcd v2 APIs, with two teams, a read-only user and an anonymous caller. */
 @Tag("extended")
 @Timeout(60)
 class ConsulTeamsTest {

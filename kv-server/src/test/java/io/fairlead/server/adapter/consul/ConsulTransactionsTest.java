@@ -300,7 +300,7 @@ class ConsulTransactionsTest {
                 .size();
     }
 
-    /** Ends a session as its expiry does, without waiting for the shortest TTL. */
+    /** Simulates the expiry of a session by revoking its lease, so that the test need not wait for the TTL. */
     private void expire(String session) {
         JsonNode record = leader.stored("@sys/consul/sessions/" + session).get(0);
         assertThat(decoded(record)).as("older members reject unknown fields").doesNotContainIgnoringCase("ending");

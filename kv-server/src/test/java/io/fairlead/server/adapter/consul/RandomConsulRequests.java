@@ -12,7 +12,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Generates requests from a seed. There are few names, so that requests often meet what earlier ones have left. */
+/**
+ * Generates random Consul requests from a seed. It uses few names, so that requests often touch data written by earlier
+ * ones.
+ */
 final class RandomConsulRequests {
     static final List<String> HOSTS = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
 
@@ -26,7 +29,10 @@ final class RandomConsulRequests {
     private final List<String> nodes;
     private final List<Request> reads = new ArrayList<>();
 
-    /** Replacing the checks ends maintenance mode in Consul. In Fairlead, only an operator ends it. */
+    /**
+     * The services that have been in maintenance mode. Their checks are never replaced, because that ends maintenance
+     * mode in Consul but not in Fairlead.
+     */
     private final Set<String> wasInMaintenance = new HashSet<>();
 
     private String host = HOSTS.get(0);
@@ -41,11 +47,12 @@ final class RandomConsulRequests {
 
     RandomConsulRequests(long seed, String serverNode) {
         random = new Random(seed);
-        keyPrefix = "seed" + seed + "/"; // Lock delays outlast a sequence.
+        // Each seed has its own keys, because lock delays from the previous seed may still be active.
+        keyPrefix = "seed" + seed + "/";
         nodes = List.of(serverNode, HOSTS.get(1), HOSTS.get(2), "ext1", "ext2", "nowhere");
     }
 
-    /** The requests that remove what a sequence can have registered. */
+    /** Returns the requests that deregister everything a random sequence may have registered. */
     static List<Request> cleanUp() {
         List<Request> requests = new ArrayList<>();
         for (String host : HOSTS) {
@@ -63,7 +70,8 @@ final class RandomConsulRequests {
         host = random.nextInt(3) == 0 ? any(HOSTS) : host;
         int kind = random.nextInt(20);
         if (kind >= 17 && !reads.isEmpty()) {
-            return reads.get(reads.size() - 1 - random.nextInt(Math.min(8, reads.size()))); // Shows how an index moves.
+            // Repeats a recent read, to compare how its index changes.
+            return reads.get(reads.size() - 1 - random.nextInt(Math.min(8, reads.size())));
         }
         Request request = switch (kind) {
             case 0, 1, 2, 3 -> agentWrite();
@@ -85,7 +93,7 @@ final class RandomConsulRequests {
         return request;
     }
 
-    // ------------------------------------------------------------------------------------------------ building blocks
+    // Helpers for building requests
 
     private String any(List<String> choices) {
         return choices.get(random.nextInt(choices.size()));
@@ -136,9 +144,12 @@ final class RandomConsulRequests {
         return any("<index " + key + ">", "<index " + key + ">", "0", "1");
     }
 
-    // ------------------------------------------------------------------------------------------------ writes
+    // Random write requests
 
-    /** An ID keeps its name on a node, because Consul would go on listing its checks under the old one. */
+    /**
+     * Returns the service name for an ID. The name never changes on a node, because Consul would keep listing the
+     * checks under the old name.
+     */
     private String serviceName(String id, String nameField) {
         boolean isApi = id.equals("web2") && nameField.equals("Name") && host.equals(HOSTS.get(2));
         return id.equals("db") ? "db" : isApi ? "api" : "web";
@@ -289,8 +300,8 @@ final class RandomConsulRequests {
         return "{'KV':"
                 + object(
                         "'Verb':'" + verb + "','Key':'" + key + "'",
-                        // A new value each time: with the same one, only Consul's reset of LockIndex would move the
-                        // index.
+                        // Always write a new value. Rewriting the same value changes the index only in Consul, which
+                        // resets LockIndex.
                         "'Value':'" + (1000 + random.nextInt(9000)) + "'",
                         sometimes(4, "'Flags':7"),
                         "'Index':" + index(key),
@@ -298,7 +309,7 @@ final class RandomConsulRequests {
                 + "}";
     }
 
-    // ------------------------------------------------------------------------------------------------ reads
+    // Random read requests
 
     private String keyOrSessionRead() {
         return switch (random.nextInt(8)) {

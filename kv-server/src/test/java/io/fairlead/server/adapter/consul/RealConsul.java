@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** A Consul server on the first of some loopback addresses, and a client agent on each of the others. */
+/**
+ * Runs a real Consul cluster on loopback addresses: a server on the first, and a client agent on each of the others.
+ */
 final class RealConsul implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final Map<String, InetSocketAddress> agents = new LinkedHashMap<>();
@@ -30,7 +32,7 @@ final class RealConsul implements AutoCloseable {
         int serf = FreePort.next();
         List<String> command =
                 new ArrayList<>(List.of("consul", "agent", "-node", node, "-bind", host, "-client", host));
-        // Without the interval, a new output of a check would reach the catalog minutes later.
+        // Without check_update_interval=0s, a check's new output would take minutes to reach the catalog.
         command.addAll(List.of(
                 "-hcl",
                 "disable_update_check=true disable_coordinates=true check_update_interval=\"0s\" connect{enabled=false}"

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Asked by dig. */
+/** Tests the DNS adapter with {@code dig}. */
 @KvCluster
 @Tag("extended")
 class DnsAdapterTest {
@@ -71,7 +71,7 @@ class DnsAdapterTest {
         List<String> lines = dig(member, "+short" + " uneven.public.fairlead".repeat(300))
                 .lines()
                 .toList();
-        // 240 are expected, give or take 7.
+        // The expected count is 240, with a standard deviation of 7.
         assertThat(IntStream.range(0, 300)
                         .filter(i -> lines.get(2 * i).equals("192.0.2.2"))
                         .count())

@@ -53,7 +53,9 @@ class DnsLimitsTest {
         return new Message(in.readNBytes(in.readUnsignedShort()));
     }
 
-    /** A name that points at itself, a label followed by a pointer to it, and counts without records. */
+    /**
+     * The queries contain a name pointer to itself, a pointer loop through a label, and record counts without records.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -20,7 +20,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Section;
 
-/** Consul's names, and the size of responses over UDP. */
+/** Tests Consul-style DNS names and the size limits of UDP responses. */
 class DnsNamesTest {
     private static EmbeddedKv kv;
     private static HttpTester http;

@@ -34,7 +34,7 @@ record DnsTester(EmbeddedMember member) {
         }
     }
 
-    /** The sorted data of the answers; the response code if there are none. */
+    /** Sends a query and returns its answer records as sorted text, or the response code if there are none. */
     String answers(String name, String type) throws IOException {
         Message response = query(name, type, null);
         return response.getSection(Section.ANSWER).isEmpty()

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The keys API of etcd 2, beside an etcd that still has it. */
+/** Tests the etcd v2 keys API, including a comparison with a real etcd that still supports it. */
 @KvCluster
 @Timeout(240)
 class Etcd2AdapterTest {
@@ -58,7 +58,7 @@ class Etcd2AdapterTest {
         assumeTrue(
                 EtcdProcess.isInstalled()
                         && ClientProgram.works(Map.of(), List.of("sh", "-c", "etcd --help 2>&1 | grep -q enable-v2")),
-                "there is no etcd with the API of etcd 2");
+                "no etcd with the v2 API is installed");
         int port = FreePort.next();
         String url = "http://127.0.0.1:" + port;
         try (ClientProgram etcd = new ClientProgram(

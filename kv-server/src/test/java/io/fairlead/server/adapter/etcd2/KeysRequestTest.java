@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The parser of etcd v2 requests. */
 class KeysRequestTest {
     private record NoFields() implements RequestFields {
         @Override

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Services that register with Eureka's own clients, each in a process of its own. They find each other, and go on doing so
- * when the leader dies.
+ * Tests that services using real Eureka and Consul clients, each in its own process, discover each other before and
+ * after a leader failure.
  */
 @Tag("extended")
 class EurekaClientsTest {
@@ -40,13 +40,13 @@ class EurekaClientsTest {
 
     /** The member that is made the leader and then killed. */
     private static final int KILLED = 0;
-    /** The only member whose address Consul's client has. */
+    /** The member that stays up. Consul's client is configured with only this address. */
     private static final int SURVIVOR = 1;
 
     private static final Path CLIENTS = Path.of("target/clients").toAbsolutePath();
     private static final Path NODE_SERVICE =
             Path.of("src/test/resources/clients/eureka.js").toAbsolutePath();
-    private static final String BEGINNING = " is not there: see .ci/run, which puts it into " + CLIENTS;
+    private static final String BEGINNING = " is missing; .ci/run installs it in " + CLIENTS;
 
     @TempDir
     private static Path directory;
@@ -54,10 +54,10 @@ class EurekaClientsTest {
     private static @Nullable ProcessCluster started;
     private final List<ClientProgram> programs = new ArrayList<>();
 
-    /** An instance of a service: what others call it, and whom it finds. */
+    /** A running service instance, with its registered name and the names of the instances it has discovered. */
     private record Peer(ClientProgram program, String name, Supplier<Set<String>> found) {}
 
-    /** How instances of a kind are started, and named. */
+    /** Starts and names the service instances for one client library. */
     private interface Kind {
         Peer start(ProcessCluster cluster, String service, int port) throws IOException;
 
@@ -133,7 +133,7 @@ class EurekaClientsTest {
         });
     }
 
-    /** One with Eureka's client, and one with Consul's, in both generations. */
+    /** Covers the Eureka and Consul clients on Spring Boot 3 and 4. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"eureka-boot3", "eureka-boot4", "consul-boot3", "consul-boot4"})
     void spring_cloud_finds_its_peers_when_the_leader_dies(String version) throws Exception {
@@ -150,7 +150,7 @@ class EurekaClientsTest {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:-BytecodeVerificationRemote", // a good part of each start
+                        "-XX:-BytecodeVerificationRemote", // Shortens JVM startup.
                         "-jar",
                         program.toString(),
                         "--server.port=" + port,
@@ -188,7 +188,7 @@ class EurekaClientsTest {
                 "--spring.cloud.consul.discovery.heartbeat.ttl=" + TTL_SECONDS + "s");
     }
 
-    /** What a greeter says; nothing as long as it has not started. */
+    /** Returns the instances that a sample application has discovered, or an empty set if it has not started yet. */
     private static Set<String> found(HttpTester http) {
         try {
             Set<String> found = new TreeSet<>();
@@ -224,7 +224,7 @@ class EurekaClientsTest {
         awaitFound(first, first.name);
     }
 
-    /** An instance that sends no heartbeats: when it is gone, a whole time to live has passed. */
+    /** Registers an instance that sends no heartbeats. Its expiry shows that a full TTL has passed. */
     private static void registerSilent(HttpTester member, String service, String name) {
         String body = "{\"instance\":{\"app\":\"" + service + "\",\"instanceId\":\"" + name
                 + "\",\"hostName\":\"127.0.0.1\",\"ipAddr\":\"127.0.0.1\",\"port\":1,\"leaseInfo\":{\"durationInSecs\":"
@@ -235,10 +235,13 @@ class EurekaClientsTest {
                         member.send("POST", "/eureka/apps/" + service, body).status() == 204);
     }
 
-    /** Waits until peers have found one that then is gone, and sees that they do not lose each other meanwhile. */
+    /**
+     * Waits until the peers have seen an instance appear and expire, and asserts that they keep seeing each other
+     * meanwhile.
+     */
     private static void awaitExpiry(String silent, Peer... peers) {
         Set<String> seen = new TreeSet<>();
-        Awaitility.await("the silent one comes and goes")
+        Awaitility.await("the instance without heartbeats appears and expires")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> {

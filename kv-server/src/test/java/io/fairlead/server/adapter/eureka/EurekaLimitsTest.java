@@ -110,7 +110,7 @@ class EurekaLimitsTest {
     @Tag("extended")
     void a_batch_is_retried_after_a_failed_read_and_the_queue_is_bounded() throws Exception {
         CountDownLatch reads = new CountDownLatch(2);
-        // No read succeeds, so nothing is sent to the address.
+        // Every registry read fails in this test, so the client never connects to this address.
         URI peer = URI.create("http://127.0.0.1:" + FreePort.next() + "/eureka");
         EurekaPeerClient client = new EurekaPeerClient(
                 HttpClient.newHttpClient(),

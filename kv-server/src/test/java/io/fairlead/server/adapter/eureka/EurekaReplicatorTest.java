@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Two clusters that tell each other, as two servers of Eureka do, what their clients say. */
+/** Tests Eureka peer replication between two clusters. */
 class EurekaReplicatorTest {
     private static final String BATCH = "/eureka/peerreplication/batch/";
 

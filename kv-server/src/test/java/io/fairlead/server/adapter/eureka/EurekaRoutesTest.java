@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The registry as Eureka's clients see it. Each test has an application of its own. */
+/** Tests the Eureka HTTP API. Each test uses its own application name. */
 class EurekaRoutesTest {
     private static final String APPS = "/eureka/apps/";
     private static final String DATA_CENTER =
@@ -119,7 +119,7 @@ class EurekaRoutesTest {
                 .endsWith("</actionType></instance></application>");
     }
 
-    /** Whoever registers another way may write what no client of Eureka would. */
+    /** The native API accepts values that no Eureka client would send. */
     @Test
     void one_instance_cannot_spoil_the_answers_about_others() {
         String extras = "\"eureka.dataCenterInfo\":\"Amazon\",\"eureka.dataCenterInfo.metadata.!\":\"x\","

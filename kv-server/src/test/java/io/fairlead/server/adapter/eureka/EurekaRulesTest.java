@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A member that was told to be more like a server of Eureka. */
+/** Tests the options that make a member behave more like a Eureka server. */
 class EurekaRulesTest {
     private static final int PORT = FreePort.next();
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What gRPC's own tools ask: grpc-health-probe, Kubernetes, grpcurl. */
+/** Tests the gRPC health and reflection services, which grpc-health-probe, Kubernetes and grpcurl use. */
 class GrpcServicesTest {
     private static OneMember member;
     private static Calls calls;
@@ -123,7 +123,7 @@ class GrpcServicesTest {
 
                     @Override
                     public void onCompleted() {
-                        answer.completeExceptionally(new AssertionError("no answer"));
+                        answer.completeExceptionally(new AssertionError("no response"));
                     }
                 });
         requests.onNext(request);
@@ -131,7 +131,7 @@ class GrpcServicesTest {
         return answer.get(30, TimeUnit.SECONDS);
     }
 
-    /** Does what grpcurl does: builds the types from nothing but the answer. */
+    /** Builds a file descriptor from the reflection response alone, as grpcurl does. */
     private static FileDescriptor build(ServerReflectionResponse response)
             throws InvalidProtocolBufferException, DescriptorValidationException {
         Map<String, FileDescriptorProto> files = new HashMap<>();

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/** Nacos' admin API. The tests share a cluster; the last two enable authentication and stop members. */
+/**
+ * Tests the Nacos admin API. The tests share a cluster, so those that enable authentication or stop members run last.
+ */
 @KvCluster(members = 3)
 @Tag("extended")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nacos' own client, unmodified, while a leader dies. */
+/** Tests the unmodified Nacos Java client, including during a leader failure. */
 @KvCluster(members = 3)
 @Timeout(180)
 class NacosClientTest {
@@ -82,7 +82,7 @@ class NacosClientTest {
             second.registerInstance("orders", "10.0.0.2", 8080);
             List<String> next = told.poll(60, TimeUnit.SECONDS);
             while (next != null && next.size() < 2) {
-                assertThat(next).as("the first one never left").contains("10.0.0.1");
+                assertThat(next).as("the first instance stays registered").contains("10.0.0.1");
                 next = told.poll(60, TimeUnit.SECONDS);
             }
             assertThat(next).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
@@ -190,7 +190,7 @@ class NacosClientTest {
         }
     }
 
-    /** The client says no while it has no member or the members no leader. */
+    /** Publishes with retries, because the client fails while it is disconnected or the cluster has no leader. */
     private static void publish(ConfigService configs, String content) throws NacosException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!configs.publishConfig("app.yaml", "G", content, "yaml") && System.nanoTime() < end) {

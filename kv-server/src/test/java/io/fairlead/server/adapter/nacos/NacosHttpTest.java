@@ -21,7 +21,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nacos' API as scripts and clients of its first generation use it. */
+/** Tests the Nacos HTTP API that scripts and 1.x clients use. */
 @KvCluster(options = "--trusted-proxies=127.0.0.1")
 @Timeout(180)
 class NacosHttpTest {

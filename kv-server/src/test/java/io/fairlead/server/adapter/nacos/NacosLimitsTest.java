@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Large, malformed and unauthenticated requests, with authentication enabled. */
+/** Tests large, malformed and unauthenticated Nacos requests, with authentication enabled. */
 @Timeout(120)
 class NacosLimitsTest {
     private static TestMember member;

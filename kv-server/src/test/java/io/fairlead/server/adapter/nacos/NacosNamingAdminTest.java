@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The admin API of Nacos' naming module. Persistent instances are probed, so they have loopback addresses. */
+/** Tests the Nacos naming admin API. Persistent instances use loopback addresses, because the server probes them. */
 @Timeout(180)
 class NacosNamingAdminTest {
     private static final String OFFSET = "nacos.server.grpc.port.offset";
@@ -288,7 +288,7 @@ class NacosNamingAdminTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // Applications still use it.
+    @SuppressWarnings("deprecation") // Applications still use NamingMaintainService.
     void the_maintain_service_of_the_java_client_works() throws Exception {
         NamingMaintainService admin = NacosFactory.createMaintainService("127.0.0.1:" + member.port());
         try {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Teams with one grant each, a read-only user and anonymous callers. */
+/** Tests permissions in the Nacos API, with teams that have one grant each, a read-only user and anonymous callers. */
 @Timeout(180)
 class NacosTeamsTest {
     private static final String OFFSET = "nacos.server.grpc.port.offset";
@@ -103,7 +103,7 @@ class NacosTeamsTest {
         return ok(root, "GET", "ns/instance/list?serviceName=" + service);
     }
 
-    /** A gRPC connection whose requests can have any token. */
+    /** A Nacos gRPC connection on which each request can use a different token. */
     private static final class Connection implements AutoCloseable {
         private final Calls calls;
         private final TestMember.Stream<Payload, Payload> pushes;
@@ -135,7 +135,7 @@ class NacosTeamsTest {
                     .json();
         }
 
-        /** Returns the error code. */
+        /** Queries a service with a user name and password, and returns the error code. */
         int queryWithPassword(String user, String password, String service) {
             Payload.Builder request = payload("ServiceQuery", "", "{'serviceName':'" + service + "'}").toBuilder();
             request.getMetadataBuilder().putHeaders("username", user).putHeaders("password", password);
@@ -146,7 +146,7 @@ class NacosTeamsTest {
             return call(token, type, json).path("errorCode").asInt();
         }
 
-        /** Returns the pushes up to the first that contains a text. */
+        /** Reads server pushes until one contains {@code text}, and returns them concatenated. */
         String pushesUntil(String text) throws InterruptedException {
             StringBuilder all = new StringBuilder();
             while (all.indexOf(text) < 0) {
@@ -351,7 +351,8 @@ class NacosTeamsTest {
             register("watched", "192.0.2.66");
             publish("watched.txt", "1");
 
-            // The pushes for these subscriptions follow those of the changes above.
+            // Pushes arrive in order, so a push for the changes above would arrive before those for these new
+            // subscriptions.
             connection.call(reader, "SubscribeService", "{'serviceName':'later'}");
             assertThat(connection.pushesUntil("later")).doesNotContain("192.0.2.66", "watched.txt");
             ok(reader, "GET", "ns/instance/list?serviceName=later&udpPort=" + udp.getLocalPort());
@@ -432,7 +433,7 @@ class NacosTeamsTest {
         });
     }
 
-    /** The Java clients of one application. */
+    /** The Nacos naming and config clients of one application. */
     private record Application(NamingService naming, ConfigService configs) implements AutoCloseable {
         static Application of(String user, String password) throws NacosException {
             return new Application(
@@ -547,7 +548,7 @@ class NacosTeamsTest {
                     .isZero();
             assertThat(ends.errorOf(AdapterSupport.token(api, "app"), "Instance", instance.formatted("192.0.2.2")))
                     .isZero();
-            AdapterSupport.expiredToken(api); // The earlier tokens have then expired too.
+            AdapterSupport.expiredToken(api); // When a newer token has expired, the earlier ones have too.
 
             users.call("POST", "/v3/auth/user/changepw", "{\"name\":\"app\",\"password\":\"new\"}");
 

@@ -14,7 +14,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nacos' client signs in, and gets no further than its user may. */
+/** Tests that the Nacos client authenticates and is limited to its user's permissions. */
 @Timeout(180)
 class NacosUsersTest {
     @Test
@@ -33,7 +33,7 @@ class NacosUsersTest {
                         .isInstanceOf(NacosException.class)
                         .hasMessageContaining("permission denied");
 
-                // When its own instance is back, the member has renewed all that it keeps for this connection.
+                // Once the deleted instance reappears, the member has renewed all registrations of this connection.
                 assertThat(http.send("DELETE", "/nacos/v1/ns/instance?serviceName=own&ip=192.0.2.1&port=80" + root)
                                 .body())
                         .isEqualTo("ok");

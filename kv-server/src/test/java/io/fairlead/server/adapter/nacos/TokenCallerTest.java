@@ -8,7 +8,7 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.FloodGate;
 import org.junit.jupiter.api.Test;
 
-/** The caller of a Nacos gRPC request that contains an access token. */
+/** Tests the {@link Caller} that is created for a Nacos gRPC request with an access token. */
 class TokenCallerTest {
     private final FloodGate.Lane lane = new FloodGate.Lane();
 
@@ -32,7 +32,7 @@ class TokenCallerTest {
         public void whenGivenUp(Runnable action) {}
     };
 
-    /** The replica proposes the writes of a caller without a lane at once, however many are in flight. */
+    /** The caller must keep its connection's write queue (lane), because writes without one bypass throttling. */
     @Test
     void a_request_with_a_token_is_throttled_in_the_lane_of_its_connection() {
         Payload payload = Payload.newBuilder()

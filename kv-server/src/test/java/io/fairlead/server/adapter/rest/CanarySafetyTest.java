@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A canary release reaches the clients that it selects, and no others. The test is a trusted proxy. */
+/**
+ * Tests that a canary release reaches only the clients that it selects. The test acts as a trusted proxy to simulate
+ * client addresses.
+ */
 @KvCluster(options = "--trusted-proxies=127.0.0.1,10.9.0.0/16")
 class CanarySafetyTest {
     private static final String DOCUMENTS = "/config/v1/documents/";
@@ -30,7 +33,7 @@ class CanarySafetyTest {
                 .isEqualTo(200);
     }
 
-    /** Whether the client gets the canary version, which must be the same in every protocol. */
+    /** Returns whether the client gets the canary version, and asserts that all protocols agree. */
     private boolean isSelected(String name, String... headers) {
         List<Boolean> results =
                 List.of(DOCUMENTS + name + ".yml", NACOS + name + ".yml", "/spring/" + name + "-default.yml").stream()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member is asked, and tells of all: how they fare, who listens to them, what was slow. */
+/** Tests that any member reports the status, watchers and slow requests of the whole cluster. */
 @Tag("extended")
 class ClusterRoutesTest {
     @TempDir
@@ -110,7 +110,7 @@ class ClusterRoutesTest {
             HttpTester http = new HttpTester(cluster.clientPort(0));
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(
-                            () -> { // one in a second is in the log
+                            () -> { // Retry, because at most one slow request per second is logged.
                                 http.send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}");
                                 assertThat(Files.readString(cluster.logFile(0))).contains("about=[put a]");
                             });

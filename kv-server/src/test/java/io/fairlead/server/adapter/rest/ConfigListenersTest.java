@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real processes, whose leader is killed while somebody listens at another one. */
+/** Tests configuration listeners on a follower while the leader of a three-process cluster is killed. */
 @Tag("extended")
 class ConfigListenersTest {
     private static final String DOCUMENT = "/config/v1/documents/orders.yml";
@@ -37,7 +37,7 @@ class ConfigListenersTest {
                         CompletableFuture.supplyAsync(() -> http.send("GET", DOCUMENT + "?known=1&wait=5m"));
 
                 cluster.kill(leader);
-                Awaitility.await("another one leads")
+                Awaitility.await("a new leader is elected")
                         .atMost(Duration.ofSeconds(60))
                         .until(() -> http.send("PUT", DOCUMENT + "?known=1", "a: 2\n")
                                         .status()

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who may see and change what: roles on keys, as the manual gives them. Passwords are names. */
+/**
+ * Tests config center permissions with the key-range roles that the manual describes. Each user's password is its name.
+ */
 class ConfigRightsTest {
     private static final String ORDERS = "/config/v1/documents/orders.yml";
 
@@ -50,7 +52,7 @@ class ConfigRightsTest {
     }
 
     private static void grant(Auth auth, String role, String prefix, Permission.Type type) throws Exception {
-        String end = prefix.substring(0, prefix.length() - 1) + "0"; // the character behind a slash
+        String end = prefix.substring(0, prefix.length() - 1) + "0"; // '0' follows '/' in ASCII.
         get(auth.roleGrantPermission(bytes(role), bytes(prefix), bytes(end), type));
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The config centre as curl sees it. Each test has documents of its own. */
+/** Tests the HTTP API of the config center. Each test uses its own documents. */
 class ConfigRoutesTest {
     private static final String DOCUMENTS = "/config/v1/documents/";
 
@@ -289,7 +289,7 @@ class ConfigRoutesTest {
         }
     }
 
-    @ParameterizedTest(name = "behind revision {0}")
+    @ParameterizedTest(name = "after revision {0}")
     @ValueSource(longs = {1, Long.MAX_VALUE})
     void who_has_missed_changes_that_are_not_kept_is_told_so(long known) throws Exception {
         long now =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two teams, a read-only user and anonymous callers share the config center. */
+/** Tests config center permissions with two teams, a read-only user and anonymous callers. */
 @Tag("extended")
 class ConfigTeamsTest {
     private static final String DOCUMENTS = "/config/v1/documents/";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who came, who left, when and why: as curl and browsers see it. Each test has a service of its own. */
+/** Tests the registry's event history, event stream and diff endpoints. Each test uses its own service. */
 class EventRoutesTest {
     private static final String SERVICES = "/registry/v1/services/";
 

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The routes and metrics that describe all namespaces. */
+/** Tests the summary endpoints and metrics that cover all namespaces. */
 class FleetSummaryTest {
     private static final String SMS =
             "service_available_instances{service_group=\"DEFAULT_GROUP\",service_name=\"sms\",service_namespace=\"prod\"}";

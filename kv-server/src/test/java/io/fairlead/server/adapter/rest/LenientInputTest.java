@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Input that release 4c4a150 accepted keeps working, unless the result would not be the intended one. */
+/**
+ * Tests that unknown or redundant input is accepted with a warning, unless ignoring it would change the intended
+ * result.
+ */
 @KvCluster
 class LenientInputTest {
     private static final String DOCUMENTS = "/config/v1/documents/";

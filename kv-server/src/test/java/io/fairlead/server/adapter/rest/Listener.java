@@ -16,19 +16,19 @@ public final class Listener implements AutoCloseable {
     private final BufferedReader lines;
 
     /**
-     * An event.
+     * A server-sent event.
      *
-     * @param name empty for one without
-     * @param id empty for one without
+     * @param name the event type, or empty if it has none
+     * @param id the event ID, or empty if it has none
      */
     public record Event(String name, String id, String data) {
-        /** The data as JSON. */
+        /** Parses the event's data as JSON. */
         public JsonNode json() throws IOException {
             return new ObjectMapper().readTree(data);
         }
     }
 
-    /** Listens at a member; {@code headers} are names and values in turn. */
+    /** Opens an event stream on a member. {@code headers} holds alternating names and values. */
     public Listener(int port, String path, String... headers) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
         if (headers.length > 0) {
@@ -44,7 +44,7 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /** The next event; waits for it. */
+    /** Waits for the next event and returns it. */
     public Event next() throws IOException {
         String name = "";
         String id = "";
@@ -60,7 +60,7 @@ public final class Listener implements AutoCloseable {
                 return new Event(name, id, data);
             }
         }
-        throw new IOException("the server has ended the events");
+        throw new IOException("the server closed the event stream");
     }
 
     @Override

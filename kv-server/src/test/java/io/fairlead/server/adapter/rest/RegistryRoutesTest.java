@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** The registry as curl sees it. Each test has a service of its own. */
+/** Tests the native HTTP API of the service registry. Each test uses its own service. */
 class RegistryRoutesTest {
     private static final String SERVICES = "/registry/v1/services/";
 
@@ -212,7 +212,7 @@ class RegistryRoutesTest {
                 .isEqualTo(1);
     }
 
-    /** Every client of etcd with the right to may write there. */
+    /** Any etcd client with permission can write arbitrary values under the registry's key prefix. */
     @ParameterizedTest
     @ValueSource(strings = {"null", "{\"host\":", "[[[", "{\"host\":\"h\"}"})
     void a_key_that_is_no_instance_hides_no_other(String value) {

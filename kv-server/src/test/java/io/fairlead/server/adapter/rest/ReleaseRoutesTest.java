@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Traffic moves to new instances and their configuration comes with it, or neither does. */
+/** Tests that a release changes instances and configuration documents atomically. */
 class ReleaseRoutesTest {
     private static final String SERVICES = "/registry/v1/services/";
 

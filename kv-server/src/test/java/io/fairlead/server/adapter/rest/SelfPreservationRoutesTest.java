@@ -10,7 +10,10 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** When many instances fall silent at once, it is more probably the network than the fleet. */
+/**
+ * Tests self-preservation: when many instances miss heartbeats at once, the registry assumes a network failure and
+ * suspends expiry.
+ */
 class SelfPreservationRoutesTest {
     private static final String SERVICE = "/registry/v1/services/fleet";
 
@@ -30,7 +33,8 @@ class SelfPreservationRoutesTest {
                                     .asInt()
                             > 0);
             List<String> stay = http.send("GET", SERVICE).json().findValuesAsText("id");
-            assertThat(stay).hasSizeGreaterThanOrEqualTo(7); // three may go before it is clear that they are many
+            // Up to three instances may expire before self-preservation starts.
+            assertThat(stay).hasSizeGreaterThanOrEqualTo(7);
             assertThat(member.metric("fairlead_registry_held_instances")).isGreaterThan(0);
             assertThat(http.send("POST", SERVICE + "/instances/" + stay.get(0) + "/heartbeat")
                             .status())

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The events of a subscription. The tests of {@code fairlead-client} cover releases and failures of members. */
+/**
+ * Tests the events of a subscription stream. The tests of {@code fairlead-client} cover releases and member failures.
+ */
 class SubscriptionRoutesTest {
     private static final String PATH = "/registry/v1/subscribe";
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Publishing what is published already writes nothing. */
+/** Tests that publishing unchanged content writes nothing to the log. */
 class UnchangedPublicationTest {
     private static final String DOCUMENTS = "/config/v1/documents/";
 

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** Gives the same files to Spring Cloud Config Server, in Git, and to a member, and compares their responses. */
+/**
+ * Loads the same files into Spring Cloud Config Server (through Git) and into a member, and compares their responses.
+ */
 @Tag("extended")
 @Timeout(300)
 class ConfigServerComparisonTest {
@@ -138,7 +140,8 @@ class ConfigServerComparisonTest {
         List<String> command = new ArrayList<>(List.of("git", "-C", repository.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("GIT_")); // A hook sets GIT_DIR.
+        // GIT_DIR is set when the tests run inside a Git hook.
+        builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(command + output).isZero();
@@ -155,7 +158,10 @@ class ConfigServerComparisonTest {
         }
     }
 
-    /** The response without what must differ: error texts, the version, the origin of a source, and folded lines. */
+    /**
+     * Returns the response without the parts that are expected to differ: error texts, the version, source locations
+     * and YAML line folding.
+     */
     private static String essence(String path, Answer answer) {
         if (answer.status() != 200) {
             return "status " + answer.status();

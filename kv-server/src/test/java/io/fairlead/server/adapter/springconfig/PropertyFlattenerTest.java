@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Settings between their two forms, however many there are, and however deep. */
+/** Tests conversion between nested configuration and flat properties, including very large and deep input. */
 class PropertyFlattenerTest {
     private final ExpansionMeter meter = new ExpansionMeter(new MemoryBudget(1L << 30, System::nanoTime));
 
@@ -61,7 +61,7 @@ class PropertyFlattenerTest {
                 .hasMessageContaining("config_nesting");
     }
 
-    /** As a few lines of YAML with anchors make it. */
+    /** A few lines of YAML with aliases can produce such an exponentially large structure. */
     @Test
     void what_stands_for_more_than_memory_holds_is_refused() {
         Object all = "x";

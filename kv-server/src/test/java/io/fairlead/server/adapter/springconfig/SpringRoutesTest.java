@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** What Spring Cloud Config's client is told. Each test has a namespace of its own, which the client calls a label. */
+/** Tests the Spring Cloud Config API. Each test uses its own namespace, which Spring calls a label. */
 class SpringRoutesTest {
     private static TestMember member;
     private static HttpTester http;

@@ -35,14 +35,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Asked by gRPC's own resolver, and with Envoy's own messages. */
+/** Tests the xDS adapter with gRPC's xDS resolver and with Envoy's protobuf messages. */
 @Timeout(240)
 class XdsAdapterTest {
     private static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
     private static final String SECRETS = "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret";
     private static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
 
-    /** The service that is looked for is the cluster itself: each answer says which member has given it. */
+    /**
+     * The cluster's own members act as the service instances, because each of their responses identifies the member
+     * that sent it.
+     */
     @Test
     void grpc_calls_the_instances_by_weight_and_leaves_one_that_drains() {
         try (EmbeddedKv kv = EmbeddedKv.builder().members(3).start()) {
@@ -69,7 +72,8 @@ class XdsAdapterTest {
                 eventually(() -> assertThat(answering(channel)).hasSize(2));
                 offer(http, others.get(0), "UP", 9);
                 long light = others.get(1).server().replica().memberId();
-                // 20 are expected, and 100 without weights.
+                // The instance with the lower weight should get about 20 of 200 requests, or 100 if weights were
+                // ignored.
                 eventually(() -> assertThat(responders(channel).limit(200).filter(id -> id == light))
                         .hasSizeBetween(5, 45));
                 leader.kill();

@@ -24,7 +24,7 @@ import org.apache.curator.x.discovery.ServiceInstance;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Curator's recipes, unmodified, while a leader dies. */
+/** Tests unmodified Apache Curator recipes during a leader failure. */
 @KvCluster(members = 3)
 @Timeout(240)
 class CuratorTest {
@@ -44,7 +44,7 @@ class CuratorTest {
         try (CuratorFramework one = connect(kv, 30_000);
                 CuratorFramework other = connect(kv, 30_000);
                 CuratorCache cache = CuratorCache.build(other, "/app")) {
-            @SuppressWarnings("deprecation") // and what most programs have
+            @SuppressWarnings("deprecation") // TreeCache is deprecated but still widely used.
             TreeCache old = new TreeCache(other, "/app").start();
             cache.start();
             InterProcessMutex held = new InterProcessMutex(one, "/locks/a");

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random calls of two sessions go to a real ZooKeeper and to a member: results, errors and events agree. */
+/**
+ * Sends the same random requests from two sessions to a real ZooKeeper and to a member, and compares results, errors
+ * and events.
+ */
 @KvCluster
 @Timeout(300)
 @Tag("extended")
@@ -143,7 +146,7 @@ class SameAsZooKeeperTest {
         }
     }
 
-    /** Two sessions with one server, below a root of their own. */
+    /** Runs random requests from two sessions against one server, under a separate root node for each seed. */
     private static final class Side {
         private final ZooKeeper[] sessions = new ZooKeeper[2];
         private final Queue<String> events = new ConcurrentLinkedQueue<>();
@@ -179,7 +182,8 @@ class SameAsZooKeeperTest {
             } catch (KeeperException e) {
                 result = e.code() + " " + (e.getResults() == null ? "" : told(e.getResults()));
             }
-            for (ZooKeeper session : sessions) { // Its callback comes behind all events so far.
+            // The sync callback runs after all earlier watch events have been delivered.
+            for (ZooKeeper session : sessions) {
                 CompletableFuture<Integer> synced = new CompletableFuture<>();
                 session.sync("/", (code, same, context) -> synced.complete(code), null);
                 assertThat(synced.get()).isZero();
@@ -226,7 +230,10 @@ class SameAsZooKeeperTest {
             };
         }
 
-        /** A container that loses its children would go at another moment on each side, so those here get none. */
+        /**
+         * Creates a node of a random type. Containers never get children, because the two servers would delete an
+         * emptied container at different times.
+         */
         private String create(ZooKeeper zk, String path, Stat stat) throws Exception {
             CreateMode mode = MODES.get(random.nextInt(MODES.size()));
             return zk.create(mode.isContainer() ? "/container" : path, data(), Ids.OPEN_ACL_UNSAFE, mode, stat);
@@ -270,7 +277,10 @@ class SameAsZooKeeperTest {
                     .toList();
         }
 
-        /** Each server has zxids of its own, in the same order. */
+        /**
+         * Describes a node's stat for comparison. The servers assign different zxids, so only their relative order is
+         * included.
+         */
         private static String told(@Nullable Stat stat) {
             return stat == null
                     ? "none"

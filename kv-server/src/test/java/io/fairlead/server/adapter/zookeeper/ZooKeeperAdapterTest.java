@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What ZooKeeper promises about sessions, order and watches, seen by its plain client. */
+/** Tests ZooKeeper's guarantees for sessions, ordering and watches with the standard ZooKeeper client. */
 @KvCluster(members = 3, options = "--election-timeout=1000")
 @Timeout(240)
 class ZooKeeperAdapterTest {
@@ -100,7 +100,7 @@ class ZooKeeperAdapterTest {
         owner.close();
         writer.setData("/w", new byte[1], -1);
         create(writer, "/new", CreateMode.PERSISTENT);
-        next.kill(); // It has to know from its disk.
+        next.kill(); // The restart forces the member to find the missed changes on disk.
         next.start();
         watcher.updateServerList(next.zooKeeper());
 

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a client gets that sends too much, or stops sending or reading. */
+/** Tests how the ZooKeeper adapter handles clients that send too much, or that stop sending or reading. */
 @KvCluster
 @Timeout(120)
 class ZooKeeperLimitsTest {
     private static final int QUOTA_EXCEEDED = Reason.QUOTA_EXCEEDED.code();
 
-    /** A client that sends frames as they are. */
+    /** A minimal ZooKeeper client that sends raw frames. */
     private static final class Client implements AutoCloseable {
         private final Socket socket = new Socket();
         private final DataInputStream in;
@@ -295,7 +295,7 @@ class ZooKeeperLimitsTest {
             assertThat(client.call(create("/services/counted/" + "n".repeat(30_000), 0)))
                     .isZero();
 
-            // The tree counts the name twice.
+            // The tree alone accounts for twice the name's length; anything beyond that is the tracked service node.
             eventually(() -> assertThat(indexes.neededBytes() - before).isGreaterThan(75_000));
         }
     }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** ZooKeeper's client with SASL, at a member with users and raised limits. */
+/** Tests the ZooKeeper client with SASL, against a member with authentication enabled and raised limits. */
 @Timeout(120)
 class ZooKeeperOptionsTest {
     private static final List<ZooKeeper> OPENED = new ArrayList<>();
@@ -54,7 +54,7 @@ class ZooKeeperOptionsTest {
                 .start();
         http = AdapterSupport.http(kv.members().get(0));
         teams = Teams.enable(http).user("ann", "write znode /ann").user("bob", "write znode /bob");
-        // Only sections with a name such as "user:password" exist, so other clients in this JVM do not use SASL.
+        // Only JAAS sections named like "user:password" exist, so other clients in this JVM do not use SASL.
         Configuration.setConfiguration(new Configuration() {
             @Override
             public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String section) {

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two teams with one grant each, a read-only user and anonymous callers share the tree through Curator. */
+/** Tests ZooKeeper permissions through Curator, with two teams, a read-only user and anonymous callers. */
 @Tag("extended")
 @Timeout(120)
 class ZooKeeperTeamsTest {
@@ -88,7 +88,7 @@ class ZooKeeperTeamsTest {
 
     @AfterEach
     void closeClients() {
-        // Closing a ZooKeeper client takes 100 ms.
+        // Close the clients in parallel, because each takes 100 ms.
         List<Thread> closing = new ArrayList<>();
         for (AutoCloseable client : opened) {
             closing.add(new Thread(new FutureTask<>(() -> {
@@ -399,7 +399,7 @@ class ZooKeeperTeamsTest {
         teams.user("away", "write znode /away");
         ZooKeeper zk = plain("away:away");
         create(zk, "/away", CreateMode.EPHEMERAL);
-        zk.getTestable().injectSessionExpiration(); // Stops the client, and leaves its session.
+        zk.getTestable().injectSessionExpiration(); // Stops the client without closing its session on the server.
         assertThat(resume(zk.getSessionId(), zk.getSessionPasswd())).isTrue();
 
         teams.deleteUser("away");

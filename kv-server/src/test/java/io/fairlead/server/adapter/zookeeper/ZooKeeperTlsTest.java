@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** ZooKeeper's own client at a member whose clients need TLS and a certificate. */
+/** Tests the ZooKeeper client against a member that requires mutual TLS. */
 @Timeout(120)
 class ZooKeeperTlsTest {
     private final int port = FreePort.next();

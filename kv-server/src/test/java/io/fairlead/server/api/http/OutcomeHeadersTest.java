@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A failed response says whether the request can be retried. */
+/** Tests the error response headers that tell a client whether a request is safe to retry. */
 @Timeout(120)
 class OutcomeHeadersTest {
 

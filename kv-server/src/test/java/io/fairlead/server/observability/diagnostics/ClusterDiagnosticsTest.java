@@ -10,7 +10,7 @@ import io.fairlead.kv.proto.StatusResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is said of a cluster, made of what its members say. */
+/** Tests the cluster problems that are diagnosed from the members' status reports. */
 class ClusterDiagnosticsTest {
     private static final String NOTHING = "{}";
 

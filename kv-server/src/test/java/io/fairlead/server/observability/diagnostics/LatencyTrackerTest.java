@@ -8,7 +8,9 @@ import io.fairlead.server.replica.SlowCalls;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** A cause is named only if it covers half of a request's time. */
+/**
+ * Tests that a stage is reported as the cause of a slow request only if it took at least half of the request's time.
+ */
 class LatencyTrackerTest {
     private static final long MILLI = 1_000_000;
 

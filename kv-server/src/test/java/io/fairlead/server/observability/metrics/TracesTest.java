@@ -20,11 +20,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
-/** Calls as a collector of OpenTelemetry is told of them. */
+/** Tests the export of request traces to an OpenTelemetry collector. */
 class TracesTest {
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
 
-    /** What it is told, as it came: names are readable in it. */
+    /**
+     * A fake OpenTelemetry collector that keeps the raw export requests, so that tests can search them for span names.
+     */
     private static final class Collector implements AutoCloseable {
         private final Queue<String> told = new ConcurrentLinkedQueue<>();
         private final io.grpc.Server server;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory of backups. */
+/** Tests saving and pruning files in the backup directory. */
 class BackupFilesTest {
     private static final Instant NOON = Instant.parse("2026-12-24T12:00:00Z");
 

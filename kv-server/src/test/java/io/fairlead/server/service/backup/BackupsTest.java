@@ -14,7 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that a member saves by itself. */
+/** Tests a member's scheduled backups. */
 class BackupsTest {
     @TempDir
     Path directory;
@@ -39,7 +39,7 @@ class BackupsTest {
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> Files.isDirectory(backups) && !files(backups).isEmpty());
             assertThat(KvRestore.verify(files(backups).get(0)).newest()).isEqualTo(2);
-            Awaitility.await("its age").until(() -> member.metric("fairlead_backup_age_seconds") < 60);
+            Awaitility.await("the backup age is reported").until(() -> member.metric("fairlead_backup_age_seconds") < 60);
         }
     }
 }

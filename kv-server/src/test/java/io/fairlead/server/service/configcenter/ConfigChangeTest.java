@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** A change as a part of a transaction that does more. */
+/** Tests a configuration change that is part of a larger transaction. */
 class ConfigChangeTest {
     private static final DocumentId ID = new DocumentId("public", "DEFAULT_GROUP", "release.yml");
 
@@ -22,7 +22,7 @@ class ConfigChangeTest {
                 .publish(ContentType.YAML, text);
     }
 
-    /** Puts a key and publishes a document, both or neither. */
+    /** Puts a key and publishes a document in one transaction. */
     private static TxnResponse release(TestMember member, String key, ConfigChange change)
             throws InvalidProtocolBufferException {
         TxnRequest.Builder txn = TxnRequest.newBuilder()

@@ -18,7 +18,7 @@ class ConfigKeysTest {
         assertThat(ConfigKeys.parseVersionNumber(ConfigKeys.versionKey(id, 12))).isEqualTo(12);
     }
 
-    /** Every client of etcd may write there. */
+    /** An etcd client can write arbitrary keys under the config center's prefix. */
     @ParameterizedTest
     @ValueSource(strings = {"@sys/config//doc/g/a", "@sys/config/n/doc/g/", "@sys/config/n/doc/g"})
     void keys_of_others_are_no_documents(String key) {

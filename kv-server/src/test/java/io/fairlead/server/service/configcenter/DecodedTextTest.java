@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files as people save them, most of them short. */
+/** Tests charset detection, mostly for short files. */
 class DecodedTextTest {
     private static final byte[] NO_MARK = {};
 

@@ -43,7 +43,7 @@ class ArchiveReaderTest {
 
     @Test
     void an_archive_from_chinese_windows_is_read() throws IOException {
-        // The second byte of the folder's last character is that of a backslash.
+        // In GBK, the last character of the folder name ends with the same byte as a backslash.
         byte[] archive = zip(GBK, "配置乗\\订单\\库存.yml", "name: 订单服务的配置", "配置乗\\订单\\Thumbs.db", "x");
 
         assertThat(read(archive)).containsExactly("订单/库存.yml {} name: 订单服务的配置");

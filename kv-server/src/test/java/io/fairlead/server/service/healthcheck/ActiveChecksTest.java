@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Instances that are asked how they are; all of them are servers of this test. */
+/** Tests active health checks. Every probe targets a server that the test starts. */
 class ActiveChecksTest {
     private static final String SERVICE = "/registry/v1/services/asked";
 
@@ -81,7 +81,7 @@ class ActiveChecksTest {
                             .json()
                             .get("available")
                             .asBoolean())
-                    .as("nobody asks it any more, so its own word counts")
+                    .as("without a check, the reported status applies")
                     .isTrue();
         } finally {
             server.stop(0);
@@ -147,7 +147,7 @@ class ActiveChecksTest {
             cluster.awaitServing(0);
             cluster.awaitServing(1);
             HttpTester http = new HttpTester(cluster.clientPort(0));
-            // The same instance has the same prober, for which one of the two ports is another member's.
+            // The same member always probes this instance, so one of the two ports belongs to a different member.
             for (int port : ports) {
                 register(http, "other", port, "\"kind\":\"tcp\"");
                 assertThat(firstResult(http, "other").get("output").asText()).contains(port + " is a port of a member");

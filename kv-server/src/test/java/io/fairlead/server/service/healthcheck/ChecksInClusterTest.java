@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Checks through the APIs of three members. The only target is a server of this test. */
+/** Tests health checks in a three-member cluster. Every probe targets a server that the test starts. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChecksInClusterTest {
@@ -117,7 +117,7 @@ class ChecksInClusterTest {
                 .as("registering again changes nothing")
                 .isEqualTo(found);
         assertThat(leader().send("PUT", path("first", "a"), found.toString()).json())
-                .as("nor does sending it back")
+                .as("registering with the response changes nothing")
                 .isEqualTo(found);
         String key =
                 Base64.getEncoder().encodeToString(InstanceKey.of("first", "a").storeKeyBytes());

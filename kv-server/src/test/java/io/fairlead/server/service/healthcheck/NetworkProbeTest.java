@@ -33,14 +33,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All targets are servers of this test. Every name resolves to 127.0.0.1, apart from one for a blocked address. */
+/**
+ * Tests HTTP, TCP and gRPC probes against servers that the test starts. Every host name resolves to 127.0.0.1, except
+ * {@code blocked.test}.
+ */
 @Tag("extended")
 class NetworkProbeTest {
     private static final Instance INSTANCE =
             new InstanceBuilder().service("web").id("1").host("127.0.0.1").build();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-    /** With a member on another machine, loopback addresses are blocked unless they are listed. */
+    /**
+     * Simulates a member on another machine, which makes the filter block loopback addresses that are not explicitly
+     * allowed.
+     */
     private static final MemberAddresses ELSEWHERE = new MemberAddresses(
             Set.of(), List.of(new MemberAddresses.Listener(false, Set.of(), Set.of(), Set.of(), Set.of())));
 
@@ -54,7 +60,7 @@ class NetworkProbeTest {
 
     NetworkProbeTest() throws IOException {}
 
-    /** The path is the status, and the query is the location. */
+    /** Starts a server that responds with the request path as status code and the query as {@code Location} header. */
     private <S extends HttpServer> S serve(S created) {
         created.createContext("/", exchange -> {
             var headers = exchange.getRequestHeaders();

@@ -47,7 +47,7 @@ class TaskQueueTest {
     };
     private final TaskQueue queue = new TaskQueue(worker, () -> now, () -> 256, statistics);
 
-    /** Is due every 10 seconds. */
+    /** A simulated health probe that runs every 10 seconds. */
     private final class Probe extends TaskQueue.Job {
         private final ServiceKey service;
         private final long durationNanos;

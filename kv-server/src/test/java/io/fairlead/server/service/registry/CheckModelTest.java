@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The list of checks, and the older forms that it is read from and written as. */
+/** Tests an instance's list of checks, and its conversion from and to the older stored formats. */
 class CheckModelTest {
     private static final String RELEASED = """
             {"service":"web","id":"w","host":"10.0.0.1","port":80,"status":"DOWN","healthy":false,"registeredMillis":5,"ttlSeconds":70,

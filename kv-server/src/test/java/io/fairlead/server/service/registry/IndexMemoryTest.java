@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A member whose memory for instances is used up, and records that are not instances. */
+/** Tests a member whose memory for the registry index is exhausted, and malformed instance records. */
 @KvCluster
 @Timeout(180)
 class IndexMemoryTest {
@@ -223,7 +223,7 @@ class IndexMemoryTest {
                 .filter(index -> index.prefix().toStringUtf8().equals(InstanceKey.KEY_PREFIX))
                 .findFirst()
                 .orElseThrow();
-        // Understating its size lets a write pass, as if a member with a larger heap had accepted it.
+        // Understating the registry's size lets the write through, as if a member with a larger heap had accepted it.
         registry.tryHold(0);
         ballast.tryHold(replica.indexes().ceilingBytes() - replica.indexes().neededBytes() - 5_000);
         putInstance("running", "a", 9_000).join();

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
-/** Who gets a request. */
+/** Tests the load balancing policies. */
 class LoadBalancerTest {
     private static final ServiceKey ORDERS = ServiceKey.of("orders");
 
@@ -40,7 +40,7 @@ class LoadBalancerTest {
         return new Service(ORDERS, all.values());
     }
 
-    /** One with a weight of 1, and one with 3. */
+    /** Returns a service with two instances, of weights 1 and 3. */
     private static Service lightAndHeavy() {
         return service(
                 instance("heavy", 3, InstanceStatus.UP, "east"), instance("light", 1, InstanceStatus.UP, "west"));

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an operator sets stays above what an instance reports, through every API, until it is undone. */
+/**
+ * Tests that an operator's overrides take precedence over an instance's reported values in every API, until they are
+ * removed.
+ */
 @KvCluster(options = "--registry-override-retention=8s")
 @Timeout(180)
 class OverridesTest {

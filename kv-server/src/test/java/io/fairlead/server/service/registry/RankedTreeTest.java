@@ -36,7 +36,7 @@ class RankedTreeTest {
             RankedTree<Item>.Editor editor = tree.edit();
             for (int change = 0; change < 100; change++) {
                 Item item = new Item(random.nextInt(ranks) - ranks / 2, random.nextInt(5000), round);
-                // The tree grows in the first third, and is then emptied.
+                // The tree grows during the first third of the rounds, and is then emptied.
                 if (random.nextInt(10) < (round <= 50 ? 8 : 1)) {
                     expected.remove(item);
                     expected.add(item);

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The instances in memory are never behind the revision that they are said to have. */
+/** Tests that the registry cache never returns a snapshot older than the requested revision. */
 @KvCluster
 @Timeout(180)
 class RegistryCacheTest {
@@ -30,8 +30,8 @@ class RegistryCacheTest {
         CompletableFuture<Boolean> hasOld = new CompletableFuture<>();
         CompletableFuture<Boolean> hasNew = new CompletableFuture<>();
         CompletableFuture<Boolean> hasGoneOn = new CompletableFuture<>();
-        // It stands still with the old directory in its hand until there is a new one, whose publisher then waits for
-        // it.
+        // The slow thread pauses while it holds the old snapshot. The thread that publishes the new one then waits for
+        // the slow thread to finish.
         Thread slow = new Thread(() -> {
             index.await(any -> true);
             hasOld.complete(true);

@@ -21,7 +21,7 @@ final class RegistryClient {
     final HttpTester http;
     final Replica replica;
 
-    /** Returns when the member uses all features. */
+    /** Creates a client, and waits until the member has reached the highest feature level. */
     RegistryClient(EmbeddedMember member) {
         http = AdapterSupport.http(member);
         replica = member.server().replica();
@@ -42,7 +42,9 @@ final class RegistryClient {
                 "application/json");
     }
 
-    /** Sends a request that must succeed. A path without a leading slash is one of the native API. */
+    /**
+     * Sends a request and asserts that it succeeds. A path without a leading slash is relative to {@link #SERVICES}.
+     */
     Answer ok(String method, String path, String body) {
         Answer answer = send(method, path, body);
         assertThat(answer.status()).as("%s %s: %s", method, path, answer.body()).isLessThan(300);

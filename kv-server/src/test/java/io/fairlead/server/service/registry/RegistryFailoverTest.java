@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A leader change neither forgets a heartbeat nor acts on what an earlier leader knew. */
+/** Tests that a leader change loses no heartbeats, and that decisions of a former leader have no effect. */
 @KvCluster(
         members = 3,
         options = {"--election-timeout=500", "--heartbeat-interval=50", "--registry-check-allow=127.0.0.0/8"})
@@ -57,7 +57,10 @@ class RegistryFailoverTest {
         service.stop(0);
     }
 
-    /** Asserts something again and again until a time has passed since {@code sinceNanos}. A failure that is seen later is none. */
+    /**
+     * Repeatedly asserts a condition until {@code time} has passed since {@code sinceNanos}. A violation observed after
+     * that deadline is ignored.
+     */
     private static void holdsUntil(long sinceNanos, Duration time, BooleanSupplier condition) {
         Awaitility.await().atMost(LIMIT).pollInSameThread().until(() -> {
             boolean holds = condition.getAsBoolean();

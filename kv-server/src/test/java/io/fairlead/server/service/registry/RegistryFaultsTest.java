@@ -39,15 +39,15 @@ import org.w3c.dom.Document;
 import org.xml.sax.InputSource;
 
 /**
- * The registry on three real processes: members fail, and who is alive stays listed on every member that answers, while who
- * falls silent leaves. Whatever door an instance comes through, all doors show it.
+ * Tests the registry on three processes with member failures. Instances that send heartbeats must stay listed on every
+ * reachable member, and the others must expire.
  */
 @Tag("extended")
 class RegistryFaultsTest {
     private static final String REST = "/registry/v1/services/";
     private static final String APPS = "/eureka/apps/";
 
-    /** How much longer than its time to live an instance may be listed that is dead. */
+    /** How long a dead instance may stay listed beyond its TTL. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     @TempDir
@@ -56,7 +56,7 @@ class RegistryFaultsTest {
     private static ProcessCluster cluster;
     private static RegistryFleet fleet;
 
-    /** Something happens to members. */
+    /** A failure to inject into the cluster. */
     private interface Fault {
         void strike() throws Exception;
     }
@@ -82,7 +82,7 @@ class RegistryFaultsTest {
     }
 
     private static void awaitEverybodyListed() {
-        Awaitility.await("every member lists everybody")
+        Awaitility.await("every member lists all instances")
                 .atMost(Duration.ofSeconds(30))
                 .ignoreException(UncheckedIOException.class)
                 .until(() -> {
@@ -154,7 +154,10 @@ class RegistryFaultsTest {
         assertThat(http(away).send("POST", instance + "/heartbeat").status()).isEqualTo(204);
     }
 
-    /** One instance dies, and two seconds later members fail. A new leader may give it its time to live once more. */
+    /**
+     * Stops one instance's heartbeats, injects a fault 2 s later, and asserts that only that instance expires. A new
+     * leader may restart its TTL once.
+     */
     private static void assertHolds(String dying, int witness, Fault fault) throws Exception {
         fleet.add(dying);
         fleet.silence(dying);
@@ -162,7 +165,7 @@ class RegistryFaultsTest {
         awaitSilentFor(2, dying, witness);
 
         CompletableFuture<Long> leftNanos = CompletableFuture.supplyAsync(() -> {
-            Awaitility.await(dying + " leaves")
+            Awaitility.await(dying + " expires")
                     .atMost(Duration.ofSeconds(30))
                     .pollInterval(Duration.ofMillis(50))
                     .until(() -> fleet.hasLeft(dying));
@@ -206,7 +209,7 @@ class RegistryFaultsTest {
                             seen::add);
             registerThroughEureka(1, "billing", "b1");
 
-            WatchResponse change = Objects.requireNonNull(seen.poll(30, TimeUnit.SECONDS), "the watch says nothing");
+            WatchResponse change = Objects.requireNonNull(seen.poll(30, TimeUnit.SECONDS), "the watch received no event");
             long revision = change.getEvents().get(0).getKeyValue().getModRevision();
             assertThat(http(2).send("GET", REST + "billing/instances/b1?consistent")
                             .json()

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Instances of a service that send heartbeats to one member, and to the next when that one does not answer, as clients do.
- * Meanwhile every member is asked again and again whether it lists all that are alive.
+ * Simulates service instances that send heartbeats and fail over between members. It also polls every member to check
+ * that all live instances stay listed.
  */
 final class RegistryFleet implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(5);
@@ -43,7 +43,7 @@ final class RegistryFleet implements AutoCloseable {
         IntStream.range(0, size).forEach(each -> add("i" + each));
     }
 
-    /** Has an instance come, and live until it is {@linkplain #silence silenced}. */
+    /** Registers an instance, which sends heartbeats until {@link #silence} is called. */
     void add(String id) {
         AtomicInteger preferred = new AtomicInteger(alive.size());
         Answer answer = ask(preferred, "PUT", id, "{\"host\":\"10.1.0.7\",\"ttlSeconds\":" + TTL.toSeconds() + "}");
@@ -64,7 +64,9 @@ final class RegistryFleet implements AutoCloseable {
         }
     }
 
-    /** The answer of the first member that has one; it is asked first the next time. */
+    /**
+     * Tries the members in turn until one responds without a server error. That member is tried first the next time.
+     */
     private Answer ask(AtomicInteger preferred, String method, String instance, String body) {
         while (true) {
             HttpTester member = members.get(preferred.get() % members.size());
@@ -74,18 +76,18 @@ final class RegistryFleet implements AutoCloseable {
                     return answer;
                 }
             } catch (UncheckedIOException e) {
-                // It is down, or cut off.
+                // The member is down or partitioned; try the next one.
             }
             preferred.incrementAndGet();
         }
     }
 
-    /** An instance sends nothing any more. */
+    /** Stops the heartbeats of an instance. */
     void silence(String id) {
         alive.remove(id);
     }
 
-    /** Asks all members from now on whether they list everybody; all have to know everybody by now. */
+    /** Starts polling every member for missing instances. All members must already list all instances. */
     void watch() {
         for (HttpTester member : members) {
             var unused = clients.scheduleWithFixedDelay(() -> look(member), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -98,11 +100,11 @@ final class RegistryFleet implements AutoCloseable {
             Answer answer = member.send("GET", path);
             if (answer.status() == 200) {
                 expected.removeAll(idsOf(answer));
-                expected.retainAll(alive); // whoever was silenced meanwhile may be gone
+                expected.retainAll(alive); // Instances stopped during the request may have expired.
                 expected.forEach(id -> vanished.add(id + " is not listed: " + answer.body()));
             }
         } catch (UncheckedIOException e) {
-            // Who does not answer does not say that anybody has left.
+            // An unreachable member does not count as missing instances.
         }
     }
 
@@ -114,13 +116,13 @@ final class RegistryFleet implements AutoCloseable {
         return ids;
     }
 
-    /** Whom a member lists. */
+    /** Returns the IDs of the instances that a member lists. */
     Set<String> listedBy(int member) {
         Answer answer = members.get(member).send("GET", path);
         return answer.status() == 200 ? idsOf(answer) : Set.of();
     }
 
-    /** Whether a member says that somebody has left; one that does not answer does not say so. */
+    /** Returns whether any reachable member no longer lists the instance. */
     boolean hasLeft(String id) {
         return members.stream().anyMatch(member -> {
             try {
@@ -132,12 +134,12 @@ final class RegistryFleet implements AutoCloseable {
         });
     }
 
-    /** Those that are alive. */
+    /** Returns the IDs of the instances that still send heartbeats. */
     Set<String> alive() {
         return Set.copyOf(alive);
     }
 
-    /** What was said as if somebody had left who is alive. */
+    /** Returns a description of each time that a member did not know a live instance. */
     List<String> vanished() {
         return List.copyOf(vanished);
     }

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A member serves single services while it loads its registry, and reloads it instead of replaying a long history. */
+/**
+ * Tests that a member serves lookups of individual services while it loads the registry, and that a lagging cache
+ * reloads instead of replaying a long history.
+ */
 @KvCluster(members = 3)
 @Timeout(180)
 class RegistryLoadingTest {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a change of the registry costs in the log, and which changes a full store accepts. */
-@KvCluster(options = "--zookeeper-port=0") // Its bridge would add entries.
+/** Tests how many log entries each registry change writes, and which changes a full store accepts. */
+@KvCluster(options = "--zookeeper-port=0") // Mirroring instances to ZooKeeper would add log entries.
 @Timeout(180)
 class RegistryWritesTest {
     private RegistryClient client;

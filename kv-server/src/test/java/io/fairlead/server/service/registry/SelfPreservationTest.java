@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A fleet whose leases are numbered from 1, and a keeper that asks as the leader's does. */
+/**
+ * Tests self-preservation in virtual time, by calling it for overdue leases as the leader does. Lease IDs start at 1.
+ */
 class SelfPreservationTest {
     private final ManualWorker clock = new ManualWorker();
     private final Map<Long, Instance> instances = new HashMap<>();
@@ -49,7 +51,7 @@ class SelfPreservationTest {
         return LongStream.rangeClosed(from, to).boxed().collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** These leases are overdue for so long. Returns those that are still held. */
+    /** Simulates the leases being overdue for {@code seconds}, and returns those whose expiry is still suspended. */
     private Set<Long> overdueFor(Set<Long> leases, long seconds) {
         for (long millis = 0; millis < seconds * 1000; millis += LeaseBrake.HOLD_MILLIS) {
             leases.removeIf(lease -> {
@@ -72,7 +74,7 @@ class SelfPreservationTest {
         assertThat(overdueFor(leases(1, 16), 60)).hasSize(16);
         assertThat(brake.state().held()).isEqualTo(16);
 
-        clock.advance(Duration.ofSeconds(3)); // All were renewed, so the keeper does not ask.
+        clock.advance(Duration.ofSeconds(3)); // Simulates renewal: no lease is reported as overdue.
         assertThat(brake.state().held()).isZero();
         assertThat(overdueFor(leases(1, 3), 1)).isEmpty();
     }

@@ -63,7 +63,7 @@ class KeyFileTest {
         assertThat(file.keys().decrypt(ORDERS, FROM_SPRING)).isEmpty();
     }
 
-    /** About 8 of these values have valid padding under the new key. */
+    /** By chance, about 8 of the 2,000 ciphertexts have valid padding when decrypted with the wrong key. */
     @Test
     void valid_padding_under_a_wrong_key_does_not_give_a_wrong_value() throws IOException {
         KeyRing before = open("old-key").keys();
